@@ -34,11 +34,11 @@ public final class JacksonCodec implements Codec {
 
     private final AtomicBoolean hasFormat = new AtomicBoolean();
     private final JsonMapper mapper;
-    private final boolean writesMapperSettings;
+    private final boolean readsOmittedAsNull;
 
-    private JacksonCodec(JsonMapper mapper, boolean writesMapperSettings) {
+    private JacksonCodec(JsonMapper mapper, boolean readsOmittedAsNull) {
         this.mapper = mapper;
-        this.writesMapperSettings = writesMapperSettings;
+        this.readsOmittedAsNull = readsOmittedAsNull;
     }
 
     /** Creates a codec with a default mapper. */
@@ -54,16 +54,16 @@ public final class JacksonCodec implements Codec {
     }
 
     /**
-     * Returns a codec that writes with the mapper's features, naming strategies, root wrapping and date format, so that
-     * earlier releases can read its values. Use it only while this node shares topics with nodes of such a release.
+     * Returns a codec for values that release 0.1.0 wrote with the mapper's default inclusion. It reads a missing object as
+     * {@code null}, instead of taking it from the topic's initial value.
      */
-    public JacksonCodec writingMapperSettings() {
+    public JacksonCodec readingOmittedAsNull() {
         return new JacksonCodec(mapper, true);
     }
 
     @Override
     public <T> PayloadFormat<T> format(Type type) {
-        JsonFormat<T> format = new JsonFormat<>(mapper.constructType(type), mapper, writesMapperSettings);
+        JsonFormat<T> format = new JsonFormat<>(mapper.constructType(type), mapper, readsOmittedAsNull);
         if (!hasFormat.getAndSet(true) && format.storesClassNames()) {
             LogEvent.TYPE_CLASS_NAMES_STORED
                     .on(log)

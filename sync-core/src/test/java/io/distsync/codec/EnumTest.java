@@ -105,14 +105,13 @@ class EnumTest {
     }
 
     @Test
-    void namesThatTheMappersSettingsWriteAreNotReported() {
+    void namesThatTheMappersSettingsHaveWrittenAreNotReported() {
         JsonMapper mapper = JsonMapper.builder()
                 .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
                 .build();
-        PayloadFormat<Labelled> format =
-                JacksonCodec.using(mapper).writingMapperSettings().format(Labelled.class);
+        PayloadFormat<Labelled> format = JacksonCodec.using(mapper).format(Labelled.class);
 
-        assertThat(format.decode(format.encode(Labelled.LOCKED))).isEqualTo(Labelled.LOCKED);
+        assertThat(format.decode(mapper.writeValueAsBytes(Labelled.LOCKED))).isEqualTo(Labelled.LOCKED);
         assertThat(logged.of("sync.type.enum_text_changed")).isEmpty();
     }
 

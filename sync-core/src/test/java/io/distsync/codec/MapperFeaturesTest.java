@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.Month;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,9 +69,6 @@ class MapperFeaturesTest {
             assertThat(format.decode(bytes(plain))).isEqualTo(ORDER);
             if (readsItsOwn(mapper)) {
                 assertThat(format.decode(mapper.writeValueAsBytes(ORDER))).isEqualTo(ORDER);
-                byte[] compatible =
-                        codec.writingMapperSettings().<Order>format(Order.class).encode(ORDER);
-                assertThat(mapper.readValue(compatible, Order.class)).isEqualTo(ORDER);
             }
         });
     }
@@ -104,17 +100,6 @@ class MapperFeaturesTest {
     }
 
     @Test
-    void timestampsDoNotReplaceZonesDuringAnUpgrade() {
-        JsonMapper mapper = JsonMapper.builder()
-                .enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
-                .build();
-        PayloadFormat<OffsetDateTime> format =
-                JacksonCodec.using(mapper).writingMapperSettings().format(OffsetDateTime.class);
-        OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:30+01:00");
-        assertThat(format.decode(format.encode(time))).hasToString(time.toString());
-    }
-
-    @Test
     void storedNumbersKeepTheirMeaning() {
         JsonMapper mapper = JsonMapper.builder()
                 .enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -131,11 +116,9 @@ class MapperFeaturesTest {
     void unknownConstantIsUndecodable(EnumFeature feature) {
         JacksonCodec codec =
                 JacksonCodec.using(JsonMapper.builder().enable(feature).build());
-        for (Codec each : List.of(codec, codec.writingMapperSettings())) {
-            assertThatThrownBy(() -> each.format(Order.class).decode(bytes("{'size':'huge'}")))
-                    .isInstanceOf(UndecodableStateException.class)
-                    .hasMessageContaining("property 'size'");
-        }
+        assertThatThrownBy(() -> codec.format(Order.class).decode(bytes("{'size':'huge'}")))
+                .isInstanceOf(UndecodableStateException.class)
+                .hasMessageContaining("property 'size'");
     }
 
     @Test
@@ -152,7 +135,7 @@ class MapperFeaturesTest {
     @EnumSource(names = {"NON_NULL", "NON_ABSENT", "NON_EMPTY", "NON_DEFAULT"})
     void emptyStaysEmptyAndNullStaysNullInBothStepsOfAnUpgrade(Include inclusion) {
         JacksonCodec codec = JacksonCodec.using(omitting(inclusion));
-        PayloadFormat<Access> upgrading = codec.writingMapperSettings().format(Access.class);
+        PayloadFormat<Access> upgrading = codec.readingOmittedAsNull().format(Access.class);
         PayloadFormat<Access> upgraded = codec.format(Access.class);
         for (Access access : List.of(new Access(null, null, false), new Access(List.of(), "", false))) {
             byte[] stored = upgrading.encode(access);
@@ -168,7 +151,7 @@ class MapperFeaturesTest {
         JacksonCodec codec = JacksonCodec.using(omitting(inclusion));
         Access empty = new Access(List.of(), "", false);
         byte[] stored = omitting(inclusion).writeValueAsBytes(empty);
-        for (Codec each : List.of(codec, codec.writingMapperSettings())) {
+        for (Codec each : List.of(codec, codec.readingOmittedAsNull())) {
             assertThat(each.<Access>format(Access.class).decode(stored, () -> INITIAL))
                     .isEqualTo(empty);
         }
@@ -178,7 +161,7 @@ class MapperFeaturesTest {
     void missingPropertyIsNullDuringAnUpgradeAndInitialAfterIt() {
         JacksonCodec codec = JacksonCodec.using(omitting(Include.NON_NULL));
         byte[] stored = bytes("{'open':false}");
-        assertThat(codec.writingMapperSettings().<Access>format(Access.class).decode(stored, () -> INITIAL))
+        assertThat(codec.readingOmittedAsNull().<Access>format(Access.class).decode(stored, () -> INITIAL))
                 .isEqualTo(new Access(null, null, false));
         assertThat(codec.<Access>format(Access.class).decode(stored, () -> INITIAL))
                 .isEqualTo(new Access(List.of("*"), "anyone", false));

@@ -113,7 +113,7 @@ class StoredBytesTest {
                 .getMethod("defaultDeserializationView", Class.class)
                 .invoke(mapper, String.class);
         JacksonCodec codec = JacksonCodec.using(mapper.build());
-        PayloadFormat<Viewed> format = codec.writingMapperSettings().format(Viewed.class);
+        PayloadFormat<Viewed> format = codec.format(Viewed.class);
         Viewed value = new Viewed(Instant.ofEpochSecond(0, 5));
 
         assertThat(format.decode(format.encode(value))).isEqualTo(value);

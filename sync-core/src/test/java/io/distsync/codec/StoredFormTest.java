@@ -159,18 +159,6 @@ class StoredFormTest {
                     .isEqualTo(instance);
         }
 
-        @ParameterizedTest
-        @MethodSource("io.distsync.codec.StoredFormTest#mappers")
-        void canStillBeWritten(JsonMapper mapper) {
-            PayloadFormat<Price> format =
-                    JacksonCodec.using(mapper).writingMapperSettings().format(Price.class);
-            JsonMapper complete = mapper.rebuild()
-                    .changeDefaultPropertyInclusion(inclusion -> JsonInclude.Value.empty())
-                    .build();
-            assertThat(format.encode(price)).isEqualTo(complete.writeValueAsBytes(price));
-            assertThat(format.decode(format.encode(price))).isEqualTo(price);
-        }
-
         @Test
         void differentNamesAreReported() {
             byte[] stored = bytes("{\"unit_price\":250,\"in_stock\":3}");

@@ -11,9 +11,9 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param inclusion the mapper's default inclusion
  * @param emptyArrays whether the mapper omits empty collections whatever the inclusion is
- * @param isUpgrading whether nodes of release 0.1.0 may still write
+ * @param readsOmittedAsNull whether a missing object was omitted, and not added to the type
  */
-record Omissions(JsonInclude.Include inclusion, boolean emptyArrays, boolean isUpgrading) {
+record Omissions(JsonInclude.Include inclusion, boolean emptyArrays, boolean readsOmittedAsNull) {
 
     /** How a missing property is read. */
     enum Meaning {
@@ -27,11 +27,11 @@ record Omissions(JsonInclude.Include inclusion, boolean emptyArrays, boolean isU
         EMPTY
     }
 
-    static Omissions of(JsonMapper mapper, boolean isUpgrading) {
+    static Omissions of(JsonMapper mapper, boolean readsOmittedAsNull) {
         return new Omissions(
                 mapper.serializationConfig().getDefaultPropertyInclusion().getValueInclusion(),
                 !mapper.isEnabled(SerializationFeature.WRITE_EMPTY_JSON_ARRAYS),
-                isUpgrading);
+                readsOmittedAsNull);
     }
 
     boolean includeNull() {
@@ -50,7 +50,7 @@ record Omissions(JsonInclude.Include inclusion, boolean emptyArrays, boolean isU
         if (!includeNull()) {
             return Meaning.ADDED;
         }
-        return isUpgrading ? Meaning.DEFAULT : Meaning.ADDED_OR_NULL;
+        return readsOmittedAsNull ? Meaning.DEFAULT : Meaning.ADDED_OR_NULL;
     }
 
     static boolean canBeEmpty(JavaType type) {

@@ -85,6 +85,6 @@ record NodeSettings(Map<Setting, String> values) {
         JacksonCodec codec = JacksonCodec.using(JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build());
-        return values.containsKey(Setting.MAPPER_SETTINGS) ? codec.writingMapperSettings() : codec;
+        return values.containsKey(Setting.MAPPER_SETTINGS) ? codec.readingOmittedAsNull() : codec;
     }
 }

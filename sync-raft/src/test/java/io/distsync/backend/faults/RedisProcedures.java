@@ -59,9 +59,10 @@ final class RedisProcedures {
         redis.configure(settings -> settings.with(Setting.NAMING_STRATEGY, true));
         redis.install(new Release("0.1.0"));
         redis.start(NODES);
+        redis.stopAll();
         redis.install(Release.current());
         redis.configure(settings -> settings.with(Setting.MAPPER_SETTINGS, true));
-        redis.restartOneByOne();
+        redis.start(NODES);
         redis.configure(settings -> settings.without(Setting.MAPPER_SETTINGS));
         redis.restartOneByOne();
     }

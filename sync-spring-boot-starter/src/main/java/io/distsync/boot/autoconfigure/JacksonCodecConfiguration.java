@@ -30,6 +30,6 @@ class JacksonCodecConfiguration {
                 context.getEnvironment().getProperty("spring.jackson.find-and-add-modules", Boolean.class, true);
         JacksonCodec codec = JacksonCodec.using(mappers.getIfUnique(
                 () -> findsModules ? DefaultMapper.create(context.getClassLoader()) : new JsonMapper()));
-        return properties.mapperSettings() ? codec.writingMapperSettings() : codec;
+        return properties.mapperSettings() ? codec.readingOmittedAsNull() : codec;
     }
 }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -137,13 +138,23 @@ class SyncAutoConfigurationTest {
     }
 
     @Test
-    void mapperSettingsApplyWhenEnabled() {
+    void mapperSettingsChangeOnlyHowAnOmittedValueIsRead() {
+        byte[] stored = "{\"counter\":1}".getBytes(StandardCharsets.UTF_8);
         runner.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration.class))
                 .withPropertyValues(
-                        "spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE", "sync.json.mapper-settings=true")
-                .run(context ->
-                        assertThat(encoded(context.getBean(Codec.class))).contains("\"Counter\":1"));
+                        "spring.jackson.default-property-inclusion=non_null", "sync.json.mapper-settings=true")
+                .run(context -> {
+                    PayloadFormat<Noted> format = context.getBean(Codec.class).format(Noted.class);
+
+                    assertThat(format.decode(stored, () -> new Noted(0, "initial")))
+                            .isEqualTo(new Noted(1, null));
+                    assertThat(format.encode(new Noted(1, null)))
+                            .asString(StandardCharsets.UTF_8)
+                            .contains("null");
+                });
     }
+
+    record Noted(int counter, @Nullable String note) {}
 
     @Test
     void strictLocalModeRejectsTypesThatCannotBeStored() {

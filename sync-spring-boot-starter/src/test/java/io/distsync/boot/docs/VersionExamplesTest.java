@@ -166,17 +166,14 @@ class VersionExamplesTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void storedVersionHasNoText(boolean mapperSettings) {
+    @Test
+    void storedVersionHasNoText() {
         Topic<Version> checkpoint = Topic.of("checkpoint", Version.class);
         nodes.node().send(checkpoint.withName("plain"), new Version(1, 2, 3));
 
-        application
-                .withPropertyValues("sync.json.mapper-settings=" + mapperSettings)
-                .run(context -> {
-                    context.getBean(SyncService.class).send(checkpoint, new Version(1, 2, 3));
-                });
+        application.run(context -> {
+            context.getBean(SyncService.class).send(checkpoint, new Version(1, 2, 3));
+        });
 
         assertThat(storedJson("checkpoint")).isEqualTo(storedJson("plain")).doesNotContain("text");
     }
