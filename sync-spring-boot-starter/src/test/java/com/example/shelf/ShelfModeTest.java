@@ -14,9 +14,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.SyncMode;
 import io.distsync.boot.autoconfigure.SyncModeProvider;
-import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointAutoConfiguration;
@@ -96,7 +94,6 @@ class ShelfModeTest {
         try (ConfigurableApplicationContext context = application().run("--sync.mode=" + spelling)) {
             assertThat(context.getBean(SyncService.class).status().backend().name())
                     .isEqualTo("book-shelf");
-            assertThat(context.getBean(SyncProperties.class).mode()).isEqualTo(SyncMode.OTHER);
             assertThat(SyncModeProvider.of(context.getEnvironment(), classPath).name())
                     .isEqualTo("book-shelf");
         }
@@ -210,7 +207,7 @@ class ShelfModeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {CamelCaseProvider.class, OtherProvider.class})
+    @ValueSource(classes = CamelCaseProvider.class)
     void invalidNameFailsTheStartAndNamesItsProvider(Class<? extends SyncModeProvider> provider, CapturedOutput output)
             throws IOException {
         register(provider);
@@ -348,14 +345,6 @@ class ShelfModeTest {
         @Override
         public String name() {
             return "bookShelf";
-        }
-    }
-
-    static class OtherProvider extends ShelfModeProvider {
-
-        @Override
-        public String name() {
-            return "other";
         }
     }
 

@@ -13,16 +13,6 @@ public final class ClientLibraryMissingException extends SyncConfigurationExcept
             ". If you use Jedis or Redisson, add io.lettuce:lettuce-core instead of removing"
                     + " the exclusion, and keep Jedis with spring.data.redis.client-type=jedis";
 
-    /**
-     * Creates an exception for the given mode.
-     *
-     * @param mode any constant except {@link SyncMode#OTHER}
-     * @param missingClass the name of the class that was not found
-     */
-    public ClientLibraryMissingException(SyncMode mode, String missingClass) {
-        this(new ModeProviders(null).named(mode.toString()), missingClass);
-    }
-
     ClientLibraryMissingException(SyncModeProvider mode, String missingClass) {
         super(
                 "sync.mode is '" + mode.name()

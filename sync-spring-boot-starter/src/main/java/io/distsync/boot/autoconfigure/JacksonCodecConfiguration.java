@@ -24,12 +24,11 @@ class JacksonCodecConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(Codec.class)
-    JacksonCodec syncCodec(
-            ObjectProvider<JsonMapper> mappers, SyncJsonProperties properties, ApplicationContext context) {
+    JacksonCodec syncCodec(ObjectProvider<JsonMapper> mappers, SyncProperties properties, ApplicationContext context) {
         boolean findsModules =
                 context.getEnvironment().getProperty("spring.jackson.find-and-add-modules", Boolean.class, true);
         JacksonCodec codec = JacksonCodec.using(mappers.getIfUnique(
                 () -> findsModules ? DefaultMapper.create(context.getClassLoader()) : new JsonMapper()));
-        return properties.mapperSettings() ? codec.readingOmittedAsNull() : codec;
+        return properties.json().mapperSettings() ? codec.readingOmittedAsNull() : codec;
     }
 }

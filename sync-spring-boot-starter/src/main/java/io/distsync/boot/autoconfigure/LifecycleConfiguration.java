@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
 
 /** Ties the library to the life of the application. Each context of a hierarchy has its own beans. */
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({SyncLifecycleProperties.class, SyncFirstLoadProperties.class})
+@EnableConfigurationProperties(SyncLifecycleProperties.class)
 class LifecycleConfiguration {
 
     @Bean
@@ -39,7 +39,7 @@ class LifecycleConfiguration {
             ConfigurableApplicationContext context,
             ObjectProvider<ActiveService> active,
             ObjectProvider<TimeSource> time,
-            SyncFirstLoadProperties properties) {
+            SyncLifecycleProperties properties) {
         var loads = new PendingLoads(
                 context.getBeanFactory(),
                 () -> active.getObject().service(),

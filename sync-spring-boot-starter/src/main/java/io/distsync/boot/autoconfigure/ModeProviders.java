@@ -35,11 +35,10 @@ final class ModeProviders {
     }
 
     private static void requireValidName(SyncModeProvider provider) {
-        if (!NAME.matcher(provider.name()).matches()
-                || canonical(provider.name()).equals(SyncMode.OTHER.toString())) {
+        if (!NAME.matcher(provider.name()).matches()) {
             throw new SyncConfigurationException(
                     provider.getClass().getName() + " has the invalid mode name '" + provider.name() + "'.",
-                    "Use a name in lower case with dashes, such as 'my-store'. The name 'other' is reserved.");
+                    "Use a name in lower case with dashes, such as 'my-store'.");
         }
     }
 
@@ -49,7 +48,7 @@ final class ModeProviders {
     }
 
     static String configuredName(Environment environment) {
-        return isSet(environment) ? value(environment) : SyncMode.LOCAL.toString();
+        return isSet(environment) ? value(environment) : "local";
     }
 
     /** Returns a form that is equal for all spellings that Spring Boot accepts for an enum constant. */

@@ -12,12 +12,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param readinessTimeout Maximum time for which scheduled runs and event handlers wait for the application's runners. From 0s to 365d.
  * @param shutdownTimeout Maximum time for all waits of the library when the context closes. A longer timeout that is set for one kind of
  *     work extends it. From 5s to 365d.
+ * @param loadStallTimeout Time without progress after which readiness no longer waits for the first loads of listener methods and
+ *     injected views. From 0s (nothing waits for them) to 1d.
+ * @param loadWait Maximum time for which the startup also waits for the first loads of listener methods and injected views,
+ *     before the web server starts. From 0s to 1d.
  */
 @ConfigurationProperties("sync.lifecycle")
 public record SyncLifecycleProperties(
         @DefaultValue("true") boolean keepAlive,
         @DefaultValue("2m") Duration readinessTimeout,
-        @DefaultValue("25s") Duration shutdownTimeout) {
+        @DefaultValue("25s") Duration shutdownTimeout,
+        @DefaultValue("1m") Duration loadStallTimeout,
+        @DefaultValue("0s") Duration loadWait) {
 
     private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
@@ -25,6 +31,9 @@ public record SyncLifecycleProperties(
     public SyncLifecycleProperties {
         requireTimeout("readiness-timeout", readinessTimeout, Duration.ZERO);
         requireTimeout("shutdown-timeout", shutdownTimeout, Duration.ofSeconds(5));
+        SyncProperties.requireRange(
+                "sync.lifecycle.load-stall-timeout", loadStallTimeout, Duration.ZERO, Duration.ofDays(1));
+        SyncProperties.requireRange("sync.lifecycle.load-wait", loadWait, Duration.ZERO, Duration.ofDays(1));
     }
 
     private static void requireTimeout(String setting, Duration value, Duration min) {

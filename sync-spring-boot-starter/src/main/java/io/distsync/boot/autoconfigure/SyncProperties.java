@@ -7,12 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Configuration properties for the synchronisation service.
+ * Configuration properties for the synchronisation service. The record is long because it documents and validates each property.
  *
  * @param enabled Whether to enable the synchronisation service. When disabled, no service or threads are created.
  * @param mode Backend that stores and distributes the state: local, jdbc, redis, kafka, raft or a mode of another module.
@@ -31,7 +30,7 @@ import org.springframework.util.unit.DataSize;
 @ConfigurationProperties("sync")
 public record SyncProperties(
         @DefaultValue("true") boolean enabled,
-        @DefaultValue("local") SyncMode mode,
+        @DefaultValue("local") String mode,
         @DefaultValue("") String prefix,
         @DefaultValue("5s") Duration timeout,
         @DefaultValue("1s") Duration heartbeat,
@@ -46,6 +45,8 @@ public record SyncProperties(
         @DefaultValue Election election,
         @DefaultValue Registry registry,
         @DefaultValue Listener listener,
+        @DefaultValue Json json,
+        @DefaultValue Threads threads,
         @DefaultValue Health health,
         @DefaultValue Metrics metrics,
         @DefaultValue Observation observation,
@@ -102,8 +103,12 @@ public record SyncProperties(
      *
      * @param lease Default time after which a lock expires if its holder crashes or cannot reach the store. From 100ms
      *     to 365d.
+     * @param confirmReads Whether the holder of a lock, permit, job run, term or shard reads the writes of earlier holders from
+     *     handles, replicas and caches. This costs a round trip for each topic that it reads.
      */
-    public record Lock(@DefaultValue("30s") Duration lease) {
+    public record Lock(
+            @DefaultValue("30s") Duration lease,
+            @DefaultValue("true") boolean confirmReads) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Lock {
@@ -167,23 +172,37 @@ public record SyncProperties(
     }
 
     /**
-     * Listener properties. If the buffer is not set, {@link #buffer()} returns 1,024, which the service does not use.
+     * Listener properties.
      *
      * @param buffer Number of changes by which a listener with delivery EVERY may lag before it is reset. From 256 to
      *     1048576. If not set, a listener catches up from the node's memory budget and then from the store's log.
      */
-    public record Listener(int buffer) {
-
-        @ConstructorBinding
-        Listener(@Nullable Integer buffer) {
-            this(buffer == null ? 1_024 : buffer);
-        }
+    public record Listener(@Nullable Integer buffer) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Listener {
-            requireRange("sync.listener.buffer", buffer, 256, 1 << 20);
+            if (buffer != null) {
+                requireRange("sync.listener.buffer", buffer, 256, 1 << 20);
+            }
         }
     }
+
+    /**
+     * JSON properties.
+     *
+     * @param mapperSettings Whether the stored values come from release 0.1.0, which omitted values by the default inclusion of the
+     *     application's JsonMapper. A missing object is then read as null, instead of the initial value.
+     * @param strict Whether local mode rejects types that could not be stored in Redis, instead of logging a warning.
+     */
+    public record Json(boolean mapperSettings, boolean strict) {}
+
+    /**
+     * Properties of the threads that wait for the store.
+     *
+     * @param yieldBeforeParking Whether blocked callers yield for a moment before they park. They do so only at more than
+     *     about 2,000 calls per second to a nearby store. Yielding raises the throughput and costs processor time.
+     */
+    public record Threads(@DefaultValue("true") boolean yieldBeforeParking) {}
 
     /**
      * Health properties.
@@ -227,15 +246,32 @@ public record SyncProperties(
      *     of losing commits in a failover. From 0 to 100.
      * @param replicaTimeout Time to wait for Redis replicas to confirm a commit. An unconfirmed commit is retried, and
      *     its outcome is reported as unknown if no retry succeeds. From 1ms to sync.heartbeat.
+     * @param startTimeout Maximum time to wait at startup for the first connection. The wait ends early if Redis is
+     *     unreachable or silent, and the application starts anyway. From 0s (no wait and no warm-up) to 5m.
+     * @param sharded Whether the one address of Redis leads to several shards, so that the keys of a script must share a slot.
+     *     Requires sync.redis.allow-undetected-failovers.
+     * @param allowUndetectedFailovers Whether to accept a Redis that hides its restarts and failovers. If it loses writes, a lock
+     *     can then end early, a fencing token can repeat, and an evicted cache entry can return.
      */
     public record Redis(
             @DefaultValue("0") int replicas,
-            @DefaultValue("500ms") Duration replicaTimeout) {
+            @DefaultValue("500ms") Duration replicaTimeout,
+            @DefaultValue("30s") Duration startTimeout,
+            @DefaultValue("false") boolean sharded,
+            @DefaultValue("false") boolean allowUndetectedFailovers) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Redis {
             requireRange("sync.redis.replicas", replicas, 0, 100);
             requireRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
+            requireRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
+            if (sharded && !allowUndetectedFailovers) {
+                throw new InvalidSyncPropertyException(
+                        "sync.redis.allow-undetected-failovers",
+                        "false",
+                        "must be true with sync.redis.sharded (one address hides the failovers of its shards; if a shard loses"
+                                + " writes, a lock can end early and a fencing token can repeat)");
+            }
         }
     }
 
@@ -255,6 +291,8 @@ public record SyncProperties(
      *     applied in any case. From 0s (no wait) to 5m, and less than sync.timeout.
      * @param startTimeout Time to wait at startup for the validation of Kafka topics. An unusable topic fails startup.
      *     If no broker responds in time, the application starts anyway. From 0s (skip the check) to 5m.
+     * @param outboxLimit Memory in Redis for the commits that Kafka has not confirmed, per hash slot. With maxmemory, the outbox also
+     *     stays within what Redis can spare. A full outbox drops commits. Use the same value on every node. From 1MB to 1TB.
      * @param properties Kafka client properties for the producer, the consumer and the admin client of distsync. They
      *     override the settings of the application and the defaults of distsync.
      */
@@ -266,10 +304,10 @@ public record SyncProperties(
             @DefaultValue Set<String> topics,
             @DefaultValue("0s") Duration brokerWait,
             @DefaultValue("5s") Duration startTimeout,
+            @DefaultValue("128MB") DataSize outboxLimit,
             @DefaultValue Map<String, String> properties) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
-        @ConstructorBinding
         public Kafka {
             properties = Map.copyOf(properties);
             requireRange("sync.kafka.partitions", partitions, 1, 10_000);
@@ -281,18 +319,10 @@ public record SyncProperties(
             topics.forEach(Kafka::requireTopic);
             requireRange("sync.kafka.broker-wait", brokerWait, Duration.ZERO, Duration.ofMinutes(5));
             requireRange("sync.kafka.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
-        }
-
-        /** Creates the settings without client properties. */
-        public Kafka(
-                boolean createTopics,
-                int partitions,
-                int replicationFactor,
-                @Nullable Duration retention,
-                Set<String> topics,
-                Duration brokerWait,
-                Duration startTimeout) {
-            this(createTopics, partitions, replicationFactor, retention, topics, brokerWait, startTimeout, Map.of());
+            if (outboxLimit.toMegabytes() < 1 || outboxLimit.compareTo(DataSize.ofTerabytes(1)) > 0) {
+                throw new InvalidSyncPropertyException(
+                        "sync.kafka.outbox-limit", outboxLimit, "must be from 1MB to 1TB");
+            }
         }
 
         /** Omits the values of the client properties, which may be passwords. */
@@ -300,7 +330,8 @@ public record SyncProperties(
         public String toString() {
             return "Kafka[createTopics=" + createTopics + ", partitions=" + partitions + ", replicationFactor="
                     + replicationFactor + ", retention=" + retention + ", topics=" + topics + ", brokerWait="
-                    + brokerWait + ", startTimeout=" + startTimeout + ", properties=" + properties.keySet() + "]";
+                    + brokerWait + ", startTimeout=" + startTimeout + ", outboxLimit=" + outboxLimit + ", properties="
+                    + properties.keySet() + "]";
         }
 
         private static void requireTopic(String name) {

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Auto-configuration that lets controllers return a {@link SyncStream}. It adds no endpoint. */
 @AutoConfiguration
 @ConditionalOnWebApplication
-@EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamResponseProperties.class})
+@EnableConfigurationProperties(SyncStreamProperties.class)
 public final class SyncStreamAutoConfiguration {
 
     /** Depends on no other bean, because a server creates the filters early and hides the cause of their failures. */
@@ -30,13 +30,13 @@ public final class SyncStreamAutoConfiguration {
     }
 
     @Bean
-    OpenStreams syncStreams(SyncStreamProperties properties, SyncStreamResponseProperties responses) {
-        return new OpenStreams(properties.keepAlive(), responses.getMaxAge(), Scheduler.threaded("distsync-streams"));
+    OpenStreams syncStreams(SyncStreamProperties properties) {
+        return new OpenStreams(properties.keepAlive(), properties.maxAge(), Scheduler.threaded("distsync-streams"));
     }
 
-    private static JsonChoice json(SyncStreamResponseProperties responses, ObjectProvider<JsonMapper> mappers) {
+    private static JsonChoice json(SyncStreamProperties properties, ObjectProvider<JsonMapper> mappers) {
         return new JsonChoice(
-                responses.getUseConverters(), SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared)));
+                properties.useConverters(), SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared)));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -57,8 +57,8 @@ public final class SyncStreamAutoConfiguration {
 
         @Bean
         ServletStreams syncServletStreams(
-                OpenStreams streams, ObjectProvider<JsonMapper> mappers, SyncStreamResponseProperties responses) {
-            return new ServletStreams(streams, json(responses, mappers));
+                OpenStreams streams, ObjectProvider<JsonMapper> mappers, SyncStreamProperties properties) {
+            return new ServletStreams(streams, json(properties, mappers));
         }
 
         @Bean
@@ -96,7 +96,7 @@ public final class SyncStreamAutoConfiguration {
         static BeanPostProcessor syncReactiveStreams(
                 ObjectProvider<OpenStreams> streams,
                 ObjectProvider<JsonMapper> mappers,
-                ObjectProvider<SyncStreamResponseProperties> responses) {
+                ObjectProvider<SyncStreamProperties> properties) {
             return new BeanPostProcessor() {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
@@ -105,7 +105,7 @@ public final class SyncStreamAutoConfiguration {
                                 .register(new ReactiveStreams(
                                         streams.getObject(),
                                         SingletonSupplier.of(codecs::getWriters),
-                                        json(responses.getObject(), mappers)));
+                                        json(properties.getObject(), mappers)));
                     }
                     return bean;
                 }

@@ -36,7 +36,7 @@ class FixedSettingsTest {
     void springCloudRefreshLogsNothing(CapturedOutput output) {
         runner.run(context -> {
             assertThat(context)
-                    .hasSingleBean(SyncJsonProperties.class)
+                    .hasSingleBean(SyncLifecycleProperties.class)
                     .hasSingleBean(SyncRegistrationProperties.class)
                     .hasSingleBean(SyncEndpointProperties.class);
 
@@ -54,6 +54,6 @@ class FixedSettingsTest {
                         .values())
                 .extracting(ConfigurationPropertiesBean::getInstance)
                 .hasAtLeastOneElementOfType(SyncProperties.class)
-                .hasAtLeastOneElementOfType(SyncJsonProperties.class));
+                .hasAtLeastOneElementOfType(SyncLifecycleProperties.class));
     }
 }

@@ -27,7 +27,6 @@ import io.distsync.boot.autoconfigure.endpoint.SyncEndpointWebExtension;
 import io.distsync.boot.autoconfigure.raft.SyncRaftProperties;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.boot.web.SyncStreamProperties;
-import io.distsync.boot.web.SyncStreamResponseProperties;
 import io.lettuce.core.RedisClient;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
@@ -124,7 +123,7 @@ class RuntimeHintsTest {
     }
 
     /** The context of this test is no web application, so the auto-configuration of streams does not apply. */
-    @EnableConfigurationProperties({SyncStreamProperties.class, SyncStreamResponseProperties.class})
+    @EnableConfigurationProperties(SyncStreamProperties.class)
     static class PropertiesOfWebApplications {}
 
     /** Uses reflection, because Spring Framework 7.1 has renamed the type that generates names. */
@@ -273,15 +272,6 @@ class RuntimeHintsTest {
     void optionalLibrariesCanBeDetected() {
         assertThat(Stream.of(TransactionSynchronizationManager.class, Mono.class, Yaml.class, RedisClient.class))
                 .allSatisfy(type -> assertThat(reflection().onType(type)).accepts(hints));
-    }
-
-    /** Spring finds the editor by its name. */
-    @Test
-    void modeOfAnotherModuleCanBeBound() {
-        assertThat(reflection()
-                        .onType(SyncModeEditor.class)
-                        .withMemberCategory(MemberCategory.INVOKE_DECLARED_CONSTRUCTORS))
-                .accepts(hints);
     }
 
     @Test

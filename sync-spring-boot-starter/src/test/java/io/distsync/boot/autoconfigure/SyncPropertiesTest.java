@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +22,7 @@ class SyncPropertiesTest {
         runner.run(context -> assertThat(context.getBean(SyncProperties.class))
                 .isEqualTo(new SyncProperties(
                         true,
-                        SyncMode.LOCAL,
+                        "local",
                         "",
                         Duration.ofSeconds(5),
                         Duration.ofSeconds(1),
@@ -30,17 +31,28 @@ class SyncPropertiesTest {
                         1_000,
                         Duration.ofSeconds(10),
                         new SyncProperties.Lease(Duration.ofMillis(500)),
-                        new SyncProperties.Lock(Duration.ofSeconds(30)),
+                        new SyncProperties.Lock(Duration.ofSeconds(30), true),
                         new SyncProperties.Semaphore(Duration.ofSeconds(30)),
                         new SyncProperties.Counter(Duration.ofSeconds(15)),
                         new SyncProperties.Election(Duration.ofSeconds(15)),
                         new SyncProperties.Registry(Duration.ofSeconds(15)),
-                        new SyncProperties.Listener(1_024),
+                        new SyncProperties.Listener(null),
+                        new SyncProperties.Json(false, false),
+                        new SyncProperties.Threads(true),
                         new SyncProperties.Health(Duration.ofSeconds(10)),
                         new SyncProperties.Metrics(100),
                         new SyncProperties.Observation(null),
-                        new SyncProperties.Redis(0, Duration.ofMillis(500)),
-                        new SyncProperties.Kafka(true, 6, 0, null, Set.of(), Duration.ZERO, Duration.ofSeconds(5)),
+                        new SyncProperties.Redis(0, Duration.ofMillis(500), Duration.ofSeconds(30), false, false),
+                        new SyncProperties.Kafka(
+                                true,
+                                6,
+                                0,
+                                null,
+                                Set.of(),
+                                Duration.ZERO,
+                                Duration.ofSeconds(5),
+                                DataSize.ofMegabytes(128),
+                                Map.of()),
                         new SyncProperties.CircuitBreaker(true, null))));
     }
 

@@ -3,7 +3,6 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.admin.ResourceKind;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.boot.internal.StoreResetListener;
 import io.distsync.boot.internal.redis.SeparateCacheStore;
 import io.distsync.cache.SyncCache;
@@ -38,9 +37,8 @@ class NearCacheConfiguration {
     @ConditionalOnMissingBean(value = SyncCaches.class, name = "syncTestBackend")
     SeparateCacheStore syncSeparateCacheStore(SyncCacheProperties properties, ConfigurableBeanFactory beans) {
         SyncCacheProperties.Redis redis = properties.redis();
-        SyncRedisProxyProperties proxy =
-                new SyncRedisProxyProperties(redis.sharded(), redis.allowUndetectedFailovers());
-        return new SeparateCacheStore(redis.url(), redis.connectionFactory(), proxy, beans);
+        return new SeparateCacheStore(
+                redis.url(), redis.connectionFactory(), redis.sharded(), redis.allowUndetectedFailovers(), beans);
     }
 
     @Bean

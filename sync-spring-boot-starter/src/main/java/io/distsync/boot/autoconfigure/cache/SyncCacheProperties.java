@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -67,7 +66,6 @@ public record SyncCacheProperties(
             @DefaultValue("false") boolean allowUndetectedFailovers) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
-        @ConstructorBinding
         public Redis {
             if (sharded && !allowUndetectedFailovers) {
                 throw new InvalidSyncPropertyException(
@@ -76,11 +74,6 @@ public record SyncCacheProperties(
                         "must be true with sync.cache.redis.sharded (one address hides the failovers of its shards;"
                                 + " if a shard loses writes, an evicted entry can return)");
             }
-        }
-
-        /** Creates the settings for a Redis without a proxy. */
-        public Redis(@Nullable String url, @Nullable String connectionFactory) {
-            this(url, connectionFactory, false, false);
         }
 
         /** Omits the URL, which may contain a password. */
@@ -129,51 +122,6 @@ public record SyncCacheProperties(
             @Nullable DataSize maxValueSize,
             @Nullable FeedLossPolicy feedLossPolicy,
             @Nullable Boolean copyValues) {
-
-        @ConstructorBinding
-        public Options {}
-
-        /**
-         * Creates options that leave {@code copyValues} unset.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated
-        @SuppressWarnings("InlineMeSuggester") // Applications do not have Error Prone's annotations.
-        public Options(
-                @Nullable Duration timeToLive,
-                @Nullable Double jitter,
-                @Nullable Long maximumSize,
-                @Nullable Duration maxStale,
-                @Nullable Duration negativeTimeToLive,
-                @Nullable Double refreshAhead,
-                @Nullable Duration staleIfError,
-                @Nullable Duration softTimeout,
-                @Nullable Duration hardTimeout,
-                @Nullable Duration loadWait,
-                @Nullable Duration reloadInterval,
-                @Nullable Duration settlingTime,
-                @Nullable Duration settlingTimeToLive,
-                @Nullable DataSize maxValueSize,
-                @Nullable FeedLossPolicy feedLossPolicy) {
-            this(
-                    timeToLive,
-                    jitter,
-                    maximumSize,
-                    maxStale,
-                    negativeTimeToLive,
-                    refreshAhead,
-                    staleIfError,
-                    softTimeout,
-                    hardTimeout,
-                    loadWait,
-                    reloadInterval,
-                    settlingTime,
-                    settlingTimeToLive,
-                    maxValueSize,
-                    feedLossPolicy,
-                    null);
-        }
 
         private CacheOptions applyTo(CacheOptions inherited, String prefix) {
             return new Overrides(inherited, prefix)

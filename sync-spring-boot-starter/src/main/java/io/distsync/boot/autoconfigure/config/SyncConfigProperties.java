@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -39,7 +38,6 @@ public record SyncConfigProperties(
 
     static final String PREFIX = "sync.config";
 
-    @ConstructorBinding
     public SyncConfigProperties {
         maxVersions = Map.copyOf(maxVersions);
         if (maxVersions.values().stream().anyMatch(version -> version < 0)) {
@@ -56,27 +54,6 @@ public record SyncConfigProperties(
             requireRange("import-timeout", importTimeout, Duration.ofMillis(1));
         }
         requireRange("refresh-jitter", refreshJitter, Duration.ZERO);
-    }
-
-    /** Creates properties with which a change publishes an event. */
-    public SyncConfigProperties(
-            List<String> prefixes,
-            @Nullable Duration importTimeout,
-            @Nullable String cacheFile,
-            boolean refreshScope,
-            Duration refreshJitter,
-            Map<String, Long> maxVersions) {
-        this(prefixes, importTimeout, cacheFile, refreshScope, refreshJitter, maxVersions, true);
-    }
-
-    /** Creates properties without maximum versions. */
-    public SyncConfigProperties(
-            List<String> prefixes,
-            @Nullable Duration importTimeout,
-            @Nullable String cacheFile,
-            boolean refreshScope,
-            Duration refreshJitter) {
-        this(prefixes, importTimeout, cacheFile, refreshScope, refreshJitter, Map.of());
     }
 
     private static void requireRange(String name, Duration value, Duration min) {

@@ -41,21 +41,7 @@ public final class SyncEndpoint {
     private final Show showValues;
     private final TimeSource time;
 
-    /**
-     * Creates an endpoint for the given service.
-     *
-     * @param listeners supplies the listener registry, or {@code null} if there is none
-     * @param recipes the recipes that use the service
-     */
-    public SyncEndpoint(
-            SyncService service,
-            Supplier<@Nullable SyncListenerRegistry> listeners,
-            Recipes recipes,
-            Show showValues,
-            TimeSource time) {
-        this(service, listeners, recipes, List.of(), showValues, time);
-    }
-
+    /** @param listeners supplies the listener registry, or {@code null} if there is none */
     SyncEndpoint(
             SyncService service,
             Supplier<@Nullable SyncListenerRegistry> listeners,

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -57,43 +56,11 @@ public record SyncRaftProperties(
     private static final int ELECTION_TIMEOUTS_PER_REQUEST = 5;
 
     /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
-    @ConstructorBinding
     public SyncRaftProperties {
         members = List.copyOf(members);
         if (directory != null && directory.isBlank()) {
             throw new InvalidSyncPropertyException("sync.raft.directory", directory, "must not be empty");
         }
-    }
-
-    /** Creates properties with the default quota that do not discard a damaged log. */
-    public SyncRaftProperties(
-            List<String> members,
-            String name,
-            String cluster,
-            @Nullable String directory,
-            @Nullable String listenerAddress,
-            @Nullable String bindAddress,
-            boolean allowPlaintext,
-            Duration electionTimeout,
-            @Nullable Duration requestTimeout,
-            DataSize snapshotThreshold,
-            int maxPending,
-            Ssl ssl) {
-        this(
-                members,
-                name,
-                cluster,
-                directory,
-                listenerAddress,
-                bindAddress,
-                allowPlaintext,
-                electionTimeout,
-                requestTimeout,
-                snapshotThreshold,
-                maxPending,
-                ssl,
-                null,
-                null);
     }
 
     /**

@@ -4,9 +4,7 @@ import io.distsync.Topic;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
-import io.distsync.boot.autoconfigure.SyncOutboxProperties;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.SyncWarmUpProperties;
 import io.distsync.boot.internal.AnnotatedTypes;
 import io.distsync.boot.internal.redis.DerivedRedisClient;
 import io.distsync.boot.internal.redis.RedisClientConfiguration;
@@ -17,7 +15,6 @@ import org.apache.kafka.common.KafkaException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.kafka.config.AbstractKafkaListenerContainerFactory;
@@ -32,7 +29,6 @@ import org.springframework.kafka.security.jaas.KafkaJaasLoginModuleInitializer;
  * changes through the brokers of the application's Kafka factories.
  */
 @Import({RedisClientConfiguration.class, AnnotatedTypes.Registrar.class})
-@EnableConfigurationProperties(SyncOutboxProperties.class)
 class KafkaBackendConfiguration {
 
     @Bean
@@ -79,11 +75,10 @@ class KafkaBackendConfiguration {
             DerivedKafkaSettings kafka,
             DeclaredTopics topics,
             SyncProperties properties,
-            SyncOutboxProperties outbox,
             TimeSource time) {
         SyncProperties.Kafka settings = properties.kafka();
         RedisSyncBackend.Builder store = client.backend(properties, time)
-                .outboxLimit(outbox.outboxLimit().toBytes());
+                .outboxLimit(settings.outboxLimit().toBytes());
         KafkaSyncBackend.Builder backend = KafkaSyncBackend.builder(store, kafka.admin())
                 .producer(kafka.producer())
                 .consumer(kafka.consumer())
@@ -120,7 +115,7 @@ class KafkaBackendConfiguration {
     }
 
     @Bean
-    RedisWarmUp syncRedisWarmUp(SyncWarmUpProperties properties, BeanFactory beans) {
+    RedisWarmUp syncRedisWarmUp(SyncProperties properties, BeanFactory beans) {
         return RedisWarmUp.of(properties, beans);
     }
 }

@@ -3,7 +3,6 @@ package io.distsync.boot.internal.redis;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
@@ -147,17 +146,13 @@ public final class DerivedRedisClient implements AutoCloseable {
                 : resources;
     }
 
-    /** Returns a replacement for this client whose backends have the given settings. */
-    DerivedRedisClient with(SyncRedisProxyProperties proxy) {
-        return new DerivedRedisClient(client, uri, () -> configure(backend.get(), proxy), settings);
-    }
-
-    private static RedisSyncBackend.Builder configure(
-            RedisSyncBackend.Builder builder, SyncRedisProxyProperties proxy) {
-        if (proxy.sharded()) {
-            builder.sharded();
-        }
-        return proxy.allowUndetectedFailovers() ? builder.allowUndetectedFailovers() : builder;
+    /** Returns a replacement for this client whose backends have the settings for a Redis behind a proxy. */
+    DerivedRedisClient withProxy(boolean sharded, boolean allowUndetectedFailovers) {
+        Supplier<RedisSyncBackend.Builder> configured = () -> {
+            RedisSyncBackend.Builder builder = sharded ? backend.get().sharded() : backend.get();
+            return allowUndetectedFailovers ? builder.allowUndetectedFailovers() : builder;
+        };
+        return new DerivedRedisClient(client, uri, configured, settings);
     }
 
     /** Returns the URI of the server, or of the first seed node of a cluster. */

@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.redis;
 
-import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.internal.log.LogEvent;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -26,15 +26,15 @@ final class PrimaryFactoryCheck implements ApplicationListener<ApplicationReadyE
 
     private final ApplicationContext context;
     private final DerivedRedisClient client;
-    private final SyncRedisProxyProperties proxy;
+    private final SyncProperties.Redis settings;
     private final Thread thread = new Thread(this::check, "distsync-redis-check");
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private volatile boolean isClosed;
 
-    PrimaryFactoryCheck(ApplicationContext context, DerivedRedisClient client, SyncRedisProxyProperties proxy) {
+    PrimaryFactoryCheck(ApplicationContext context, DerivedRedisClient client, SyncProperties.Redis settings) {
         this.context = context;
         this.client = client;
-        this.proxy = proxy;
+        this.settings = settings;
     }
 
     @Override
@@ -54,7 +54,7 @@ final class PrimaryFactoryCheck implements ApplicationListener<ApplicationReadyE
             if (primary.getBeanInstance().getClass() == LettuceConnectionFactory.class) {
                 return;
             }
-            if (proxy.sharded()) {
+            if (settings.sharded()) {
                 reportUnknown("any shard may answer");
             } else {
                 compare(primary.getBeanName(), ReachedRedis.of(primary.getBeanInstance()), ReachedRedis.of(client));

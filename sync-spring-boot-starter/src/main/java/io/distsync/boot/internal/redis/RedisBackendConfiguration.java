@@ -2,7 +2,6 @@ package io.distsync.boot.internal.redis;
 
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.SyncWarmUpProperties;
 import io.distsync.time.TimeSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.annotation.Bean;
@@ -19,7 +18,7 @@ class RedisBackendConfiguration {
     }
 
     @Bean
-    RedisWarmUp syncRedisWarmUp(SyncWarmUpProperties properties, BeanFactory beans) {
+    RedisWarmUp syncRedisWarmUp(SyncProperties properties, BeanFactory beans) {
         return RedisWarmUp.of(properties, beans);
     }
 }

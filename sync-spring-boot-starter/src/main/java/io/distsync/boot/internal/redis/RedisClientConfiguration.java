@@ -1,8 +1,7 @@
 package io.distsync.boot.internal.redis;
 
-import io.distsync.boot.autoconfigure.SyncMode;
+import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.aot.hint.MemberCategory;
@@ -10,7 +9,6 @@ import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisProperties;
 import org.springframework.boot.ssl.SslBundles;
@@ -25,7 +23,6 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.util.StringUtils;
 
 /** Configures the Redis client. Imported by the configurations of Redis mode and Kafka mode. */
-@EnableConfigurationProperties(SyncRedisProxyProperties.class)
 @RegisterReflection(classes = LettuceConnectionFactory.class, memberCategories = MemberCategory.ACCESS_DECLARED_FIELDS)
 public class RedisClientConfiguration {
 
@@ -36,39 +33,39 @@ public class RedisClientConfiguration {
     @Bean
     DerivedRedisClient syncRedisClient(
             SyncProperties properties,
-            SyncRedisProxyProperties proxy,
             ObjectProvider<LettuceConnectionFactory> factories,
             ObjectProvider<DataRedisConnectionDetails> details,
             ObjectProvider<RedisStaticMasterReplicaConfiguration> masterReplica,
             ObjectProvider<SslBundles> sslBundles,
             Environment environment,
             ConfigurableListableBeanFactory beans) {
+        String mode =
+                SyncModeProvider.of(environment, beans.getBeanClassLoader()).name();
         String chosen = FactoryChoice.nameIn(environment);
         LettuceConnectionFactory factory =
                 chosen.isEmpty() ? factories.getIfUnique() : FactoryChoice.find(FactoryChoice.PROPERTY, chosen, beans);
         if (factory == null) {
-            factory = fromProperties(properties.mode(), details, environment, beans);
+            factory = fromProperties(mode, details, environment, beans);
         }
         if (chosen.isEmpty()
                 && isUnset(factory)
                 && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
-            throw RedisConnectionFailures.masterReplica(properties.mode());
+            throw RedisConnectionFailures.masterReplica(mode);
         }
         FactoryChoice.checkAddress(FactoryChoice.PROPERTY, factory);
         String bundle = environment.getProperty("spring.data.redis.ssl.bundle", "");
         SslBundles bundles = sslBundles.getIfUnique();
-        if (bundles == null || !bundles.getBundleNames().contains(bundle)) {
-            return DerivedRedisClient.of(factory).with(proxy);
-        }
-        return DerivedRedisClient.of(
-                        factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options))
-                .with(proxy);
+        DerivedRedisClient client = bundles == null || !bundles.getBundleNames().contains(bundle)
+                ? DerivedRedisClient.of(factory)
+                : DerivedRedisClient.of(
+                        factory, options -> ReloadingSslOptions.following(() -> bundles.getBundle(bundle), options));
+        return client.withProxy(properties.redis().sharded(), properties.redis().allowUndetectedFailovers());
     }
 
     @Bean
     PrimaryFactoryCheck syncPrimaryFactoryCheck(
-            ApplicationContext context, DerivedRedisClient client, SyncRedisProxyProperties proxy) {
-        return new PrimaryFactoryCheck(context, client, proxy);
+            ApplicationContext context, DerivedRedisClient client, SyncProperties properties) {
+        return new PrimaryFactoryCheck(context, client, properties.redis());
     }
 
     /** Returns whether the connection follows from the properties alone, without any bean of the application. */
@@ -90,7 +87,7 @@ public class RedisClientConfiguration {
 
     /** Returns the settings for an application that uses another client, such as Jedis or Redisson. */
     private static LettuceConnectionFactory fromProperties(
-            SyncMode mode,
+            String mode,
             ObjectProvider<DataRedisConnectionDetails> details,
             Environment environment,
             ConfigurableListableBeanFactory beans) {

@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.redis;
 
-import io.distsync.boot.autoconfigure.SyncMode;
 import io.distsync.boot.autoconfigure.UnsuitableRedisConnectionException;
 import java.util.List;
 
@@ -14,7 +13,7 @@ final class RedisConnectionFailures {
 
     private RedisConnectionFailures() {}
 
-    static UnsuitableRedisConnectionException masterReplica(SyncMode mode) {
+    static UnsuitableRedisConnectionException masterReplica(String mode) {
         return failure(
                 mode,
                 "the application's connection factory has a static master/replica configuration, which "
@@ -22,7 +21,7 @@ final class RedisConnectionFailures {
                 TOPOLOGY_ACTION);
     }
 
-    static UnsuitableRedisConnectionException noLettuce(SyncMode mode) {
+    static UnsuitableRedisConnectionException noLettuce(String mode) {
         return failure(
                 mode,
                 "there is no bean of type LettuceConnectionFactory.",
@@ -30,7 +29,7 @@ final class RedisConnectionFailures {
     }
 
     /** @param others the bean names of the connection factories that do not use Lettuce */
-    static UnsuitableRedisConnectionException noAddress(SyncMode mode, List<String> others) {
+    static UnsuitableRedisConnectionException noAddress(String mode, List<String> others) {
         return failure(
                 mode,
                 "spring.data.redis.* names no server, and distsync cannot take the address from the connection factory '"
@@ -39,21 +38,21 @@ final class RedisConnectionFailures {
     }
 
     /** @param names the bean names of the factories */
-    static UnsuitableRedisConnectionException ambiguous(SyncMode mode, List<String> names) {
+    static UnsuitableRedisConnectionException ambiguous(String mode, List<String> names) {
         return failure(
                 mode,
                 "there are several beans of type LettuceConnectionFactory: " + String.join(", ", names) + ".",
                 "Mark the bean that distsync should use as @Primary, or name it in sync.redis.connection-factory; or ");
     }
 
-    private static String customBackendAction(SyncMode mode) {
+    private static String customBackendAction(String mode) {
         return "define a bean of type io.distsync.backend.SyncBackend, such as "
-                + (mode == SyncMode.KAFKA
+                + (mode.equals("kafka")
                         ? "KafkaSyncBackend.builder(" + REDIS_BUILDER_EXAMPLE + ", settings).build()."
                         : REDIS_BUILDER_EXAMPLE + ".build().");
     }
 
-    private static UnsuitableRedisConnectionException failure(SyncMode mode, String description, String action) {
+    private static UnsuitableRedisConnectionException failure(String mode, String description, String action) {
         return new UnsuitableRedisConnectionException(
                 "sync.mode is '" + mode + "', but " + description, action + customBackendAction(mode));
     }

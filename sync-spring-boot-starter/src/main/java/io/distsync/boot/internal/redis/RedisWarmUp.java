@@ -6,7 +6,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.boot.autoconfigure.SyncWarmUpProperties;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.ConnectionWait;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.codec.Codec;
@@ -43,10 +43,10 @@ public final class RedisWarmUp implements SmartInitializingSingleton {
         this.importFailed = importFailed;
     }
 
-    public static RedisWarmUp of(SyncWarmUpProperties properties, BeanFactory beans) {
+    public static RedisWarmUp of(SyncProperties properties, BeanFactory beans) {
         return new RedisWarmUp(
                 () -> beans.getBean(SyncBackend.class),
-                properties.startTimeout(),
+                properties.redis().startTimeout(),
                 beans.containsBean(StoreOrigin.UNREACHABLE_BEAN));
     }
 

@@ -3,7 +3,6 @@ package io.distsync.boot.internal.redis;
 import io.distsync.backend.CacheStore;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.SyncRedisProxyProperties;
 import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Optional;
@@ -30,16 +29,19 @@ public final class SeparateCacheStore implements AutoCloseable {
     public SeparateCacheStore(
             @Nullable String url,
             @Nullable String factoryName,
-            SyncRedisProxyProperties proxy,
+            boolean sharded,
+            boolean allowUndetectedFailovers,
             ConfigurableBeanFactory beans) {
         if (factoryName != null && !factoryName.isBlank()) {
             if (StringUtils.hasText(url)) {
                 throw new InvalidSyncPropertyException(
                         URL_PROPERTY, HIDDEN, "must be empty if " + FACTORY_PROPERTY + " is set");
             }
-            client = ofFactory(factoryName, beans).with(proxy);
+            client = ofFactory(factoryName, beans).withProxy(sharded, allowUndetectedFailovers);
         } else {
-            client = url == null || url.isBlank() ? null : ofUrl(url, beans).with(proxy);
+            client = url == null || url.isBlank()
+                    ? null
+                    : ofUrl(url, beans).withProxy(sharded, allowUndetectedFailovers);
         }
     }
 

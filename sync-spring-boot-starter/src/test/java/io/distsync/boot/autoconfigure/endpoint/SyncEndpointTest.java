@@ -29,6 +29,7 @@ import io.distsync.version.Version;
 import java.security.Principal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -299,7 +300,7 @@ class SyncEndpointTest {
 
         @Bean
         SyncEndpoint ownEndpoint(SyncService service) {
-            return new SyncEndpoint(service, () -> null, Recipes.none(), Show.NEVER, TimeSource.system());
+            return new SyncEndpoint(service, () -> null, Recipes.none(), List.of(), Show.NEVER, TimeSource.system());
         }
 
         @Bean
