@@ -5,7 +5,7 @@
 const MAX_LAG = 2_000;
 const FIRST_RETRY = 1_000;
 const LONGEST_RETRY = 10_000;
-const DEFAULT_KEEP_ALIVE = 15_000; // A node of 0.4.0 announces none.
+const DEFAULT_KEEP_ALIVE = 15_000; // Applies until the node announces its own.
 const CLOCK_DRIFT = 0.001;
 
 /** @type {typeof import('./follow.js').followState} */

@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
-/** Warns of valid settings that look like mistakes. They keep their effect, because a released program may rely on it. */
+/** Warns of valid settings that look like mistakes. */
 public final class SuspectSettings {
 
     private static final Logger log = LoggerFactory.getLogger(SuspectSettings.class);

@@ -13,10 +13,5 @@ import org.springframework.core.Ordered;
         after = SyncAutoConfiguration.class,
         beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
-@Import({
-    NearCacheConfiguration.class,
-    CacheManagerConfiguration.class,
-    CacheMetersConfiguration.class,
-    MissingCaffeineConfiguration.class
-})
+@Import({NearCacheConfiguration.class, CacheManagerConfiguration.class, CacheMetersConfiguration.class})
 public final class SyncCacheAutoConfiguration {}

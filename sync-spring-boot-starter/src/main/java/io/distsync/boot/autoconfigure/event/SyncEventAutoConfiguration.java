@@ -3,7 +3,6 @@ package io.distsync.boot.autoconfigure.event;
 import io.distsync.backend.BackendInfo;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.election.SyncElections;
@@ -59,27 +58,12 @@ public final class SyncEventAutoConfiguration {
 
     @Bean
     @RegisterReflectionForBinding(ProjectionStatus.class)
-    ProjectionsSection syncProjectionsSection(
-            List<EventStore<?>> stores,
-            ActiveService active,
-            SyncProperties properties,
-            Readiness readiness,
-            ApplicationContext context) {
-        // A backend that was written for 0.2.0 may obey the settings of Redis without declaring the detail.
-        boolean usesRedis = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader())
-                .usedSettings()
-                .contains("redis");
-        String undeclared = usesRedis && properties.redis().replicas() == 0
-                ? "acknowledged commits, unless sync.redis.replicas is set"
-                : null;
+    ProjectionsSection syncProjectionsSection(List<EventStore<?>> stores, ActiveService active, Readiness readiness) {
         return new ProjectionsSection(
                 stores,
                 readiness,
-                () -> Optional.ofNullable(active.service()
-                        .status()
-                        .backend()
-                        .details()
-                        .getOrDefault(BackendInfo.FAILOVER_LOSES, undeclared)));
+                () -> Optional.ofNullable(
+                        active.service().status().backend().details().get(BackendInfo.FAILOVER_LOSES)));
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -68,7 +68,7 @@ final class LockName {
         return new LockName(template, parts);
     }
 
-    /** Warns of a variable outside an expression. It stays text, because nodes of earlier releases must take the same lock. */
+    /** Warns of a variable outside an expression. It stays text, so that all nodes of a rolling update take the same lock. */
     private static void checkLiterals(String template, List<Expression> parts, Set<String> variables, Method method) {
         StringBuilder meant = new StringBuilder();
         boolean hasVariable = false;

@@ -26,11 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.actuate.endpoint.CachesEndpoint;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
-import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -39,11 +37,9 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CachingConfigurer;
-import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.interceptor.KeyGenerator;
 import org.springframework.cache.support.NoOpCacheManager;
-import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -61,9 +57,6 @@ class SyncCacheAutoConfigurationTest {
     private final ApplicationContextRunner withBootModule =
             caching.withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class));
     private final ApplicationContextRunner enabled = withBootModule.withPropertyValues("sync.cache.enabled=true");
-    private final ApplicationContextRunner withoutCaffeine = bare.withUserConfiguration(CachingNodes.Caching.class)
-            .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
-            .withClassLoader(new FilteredClassLoader("com.github.benmanes"));
 
     @Test
     void applicationWithoutCachesSeesNoChange() {
@@ -121,35 +114,6 @@ class SyncCacheAutoConfigurationTest {
                     return factory;
                 })
                 .run(context -> assertThat(context.getBean(CacheManager.class)).isInstanceOf(RedisCacheManager.class));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"spring.cache.type=caffeine", "spring.cache.caffeine.spec=maximumSize=5"})
-    void caffeinePropertyWithoutCaffeineNamesTheDependency(String property) {
-        withoutCaffeine
-                .withPropertyValues(property)
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .rootCause()
-                        .hasMessageContainingAll(property.split("=", 2)[0], "com.github.ben-manes.caffeine:caffeine"));
-    }
-
-    @Test
-    void caffeineCustomizerWithoutCaffeineNamesTheDependency() {
-        withoutCaffeine
-                .withUserConfiguration(CaffeineCustomizer.class)
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .rootCause()
-                        .hasMessageContainingAll("boundedCaches", "com.github.ben-manes.caffeine:caffeine"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"spring.cache.type=simple", "spring.cache.type=none", "sync.cache.enabled=true"})
-    void chosenProviderIgnoresSettingsForCaffeine(String choice) {
-        withoutCaffeine
-                .withPropertyValues(choice, "spring.cache.caffeine.spec=maximumSize=5")
-                .run(context -> assertThat(context).hasSingleBean(CacheManager.class));
     }
 
     @Test
@@ -303,14 +267,6 @@ class SyncCacheAutoConfigurationTest {
         @Cacheable(cacheNames = "foreign", cacheManager = "other")
         default int foreign() {
             return 1;
-        }
-    }
-
-    static class CaffeineCustomizer {
-
-        @Bean
-        CacheManagerCustomizer<CaffeineCacheManager> boundedCaches() {
-            return manager -> manager.setCacheSpecification("maximumSize=5");
         }
     }
 }

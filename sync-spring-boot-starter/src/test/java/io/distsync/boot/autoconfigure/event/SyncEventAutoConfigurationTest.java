@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
-import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.SyncFlux;
 import io.distsync.boot.autoconfigure.DeclaringBackend;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
@@ -157,13 +156,8 @@ class SyncEventAutoConfigurationTest {
     }
 
     @Test
-    void healthWarnsOfUnconfirmedCommitsAndOfNearlyFullEventStore() {
-        ApplicationContextRunner redisMode =
-                runner.withBean(SyncBackend.class, LocalSyncBackend::create).withPropertyValues("sync.mode=redis");
-        redisMode.run(context -> assertThat(
-                        context.getBean(ProjectionsSection.class).health().details())
-                .containsKey("warning"));
-        redisMode.withPropertyValues("sync.redis.replicas=1").run(context -> {
+    void healthWarnsOfNearlyFullEventStore() {
+        runner.run(context -> {
             context.getBean(Numbers.class).append("0".repeat(9_000));
 
             assertThat(eventually()
