@@ -38,9 +38,4 @@ public record ServerSettings(
     public Duration maxReconnectTime() {
         return detectionTime().plus(RECONNECT_BACKOFF.max()).plus(connectTimeout);
     }
-
-    /** Returns the time that other nodes get to detect a new replication id before this node stores it (ADR 0024). */
-    Duration adoptionDelay() {
-        return heartbeat.multipliedBy(MAX_MISSED_HEARTBEATS);
-    }
 }

@@ -102,10 +102,6 @@ public record Session(
         return new Session(commandConnection, channelConnection, value, info, scripts);
     }
 
-    Session withScripts(Map<Kind, Script> others) {
-        return new Session(commandConnection, channelConnection, confirmations, info, others);
-    }
-
     /** Closes the connections, which fails all commands in flight. The result completes when they are closed. */
     CompletableFuture<Void> close() {
         List<CompletableFuture<Void>> closing = new ArrayList<>();

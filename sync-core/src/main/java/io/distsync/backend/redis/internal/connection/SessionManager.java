@@ -80,8 +80,6 @@ public final class SessionManager implements Heartbeat.Listener {
     /** The number of consecutive sessions that ended with an error reply. They lengthen the back-off too. */
     private int rejectedSessions;
 
-    private Scheduler.Cancellable adoptionTimer = () -> {};
-
     /** @param refreshTopology runs on any thread when another server may have taken over */
     SessionManager(
             SessionFactory factory,
@@ -309,29 +307,16 @@ public final class SessionManager implements Heartbeat.Listener {
     }
 
     private void onRefreshed(Session previous, Session refreshed) {
-        adoptionTimer.cancel();
         listener.refreshed(refreshed);
-        switch (SessionRule.afterRefresh(previous.info(), refreshed.info())) {
-            case CONTINUE -> session = refreshed;
-            case ADOPT_LATER -> {
-                log.debug("Redis at {} has a new replication id and the same data", name);
-                session = refreshed.withScripts(previous.scripts());
-                adoptionTimer = scheduler.schedule(() -> adopt(refreshed), settings.adoptionDelay());
-            }
-            case RESYNC -> {
-                session = refreshed;
-                String incarnation = refreshed.info().incarnation();
-                RedisLogEvent.STORE_REPLACED
-                        .on(log)
-                        .log("Redis at {} has a new incarnation and may have lost data: {}", name, incarnation);
-                listener.connected();
-            }
-        }
-    }
-
-    private void adopt(Session refreshed) {
-        if (isCurrent(refreshed)) {
-            session = refreshed;
+        session = refreshed;
+        if (SessionRule.afterRefresh(previous.info(), refreshed.info()) == SessionRule.RefreshStep.RESYNC) {
+            RedisLogEvent.STORE_REPLACED
+                    .on(log)
+                    .log(
+                            "Redis at {} has a new incarnation and may have lost data: {}",
+                            name,
+                            refreshed.info().incarnation());
+            listener.connected();
         }
     }
 

@@ -15,14 +15,8 @@ final class SessionRule {
 
     /** The step after a session was refreshed on the same connections. */
     enum RefreshStep {
-        /** The incarnation is unchanged. The server had only lost the scripts. */
+        /** The server has the same data. It had only lost the scripts, or has a new id. */
         CONTINUE,
-        /**
-         * The server has a new id and the same data, so the session keeps its previous scripts for a while. A node of
-         * release 0.1.0 treats the new id as a restart. If that node found the id in a topic before its next
-         * heartbeat, it would open an epoch after each commit of this node.
-         */
-        ADOPT_LATER,
         /** The server may have lost data, so subscriptions must verify their positions. */
         RESYNC
     }
@@ -39,10 +33,10 @@ final class SessionRule {
     }
 
     static RefreshStep afterRefresh(ServerInfo previous, ServerInfo refreshed) {
-        if (refreshed.former().contains(previous.incarnation())) {
-            return RefreshStep.ADOPT_LATER;
-        }
-        return refreshed.incarnation().equals(previous.incarnation()) ? RefreshStep.CONTINUE : RefreshStep.RESYNC;
+        return refreshed.incarnation().equals(previous.incarnation())
+                        || refreshed.former().contains(previous.incarnation())
+                ? RefreshStep.CONTINUE
+                : RefreshStep.RESYNC;
     }
 
     /**

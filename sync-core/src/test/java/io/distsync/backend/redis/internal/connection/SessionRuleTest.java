@@ -24,7 +24,7 @@ class SessionRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, true, CONTINUE", "1, false, CONTINUE", "2, true, ADOPT_LATER", "2, false, RESYNC"})
+    @CsvSource({"1, true, CONTINUE", "1, false, CONTINUE", "2, true, CONTINUE", "2, false, RESYNC"})
     void refreshResyncsOnlyIfDataMayBeLost(String replicationId, boolean recentlyConfirmed, RefreshStep expected) {
         ServerInfo refreshed = info("master", replicationId).asSuccessorOf(SESSION, recentlyConfirmed);
 
