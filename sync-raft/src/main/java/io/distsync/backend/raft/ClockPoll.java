@@ -21,7 +21,6 @@ final class ClockPoll {
 
     private final int voters;
     private final Map<String, Instant> readings = new HashMap<>();
-    private int withoutClock;
     private int replies;
 
     private ClockPoll(int voters) {
@@ -39,21 +38,16 @@ final class ClockPoll {
         for (Peer voter : voters) {
             ask.apply(voter).thenAccept(reply -> poll.add(voter, reply).ifPresent(outcome::complete));
         }
-        return outcome.thenApply(ClockRule::decide);
+        return outcome.thenApply(rule -> Optional.of(rule.decide()));
     }
 
     /** Records a reply, and returns all replies if the poll has ended. */
     private synchronized Optional<ClockRule> add(Peer voter, Reply reply) {
         replies++;
         if (reply instanceof Reply.Term term) {
-            Instant clock = term.clock();
-            if (clock == null) {
-                withoutClock++;
-            } else {
-                readings.put(voter.name(), clock);
-            }
+            readings.put(voter.name(), term.clock());
         }
-        ClockRule rule = new ClockRule(voters, Map.copyOf(readings), withoutClock);
+        ClockRule rule = new ClockRule(voters, Map.copyOf(readings));
         return replies == voters || rule.isSettled() ? Optional.of(rule) : Optional.empty();
     }
 }

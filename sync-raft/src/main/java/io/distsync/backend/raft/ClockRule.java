@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -18,10 +17,9 @@ import java.util.TreeMap;
  * has replied in full. With two readings of three, they are those two readings.
  *
  * @param voters the number of voters
- * @param readings the clocks of the voters that have reported one, by name
- * @param withoutClock the number of voters that have replied without a clock, because they run an earlier release
+ * @param readings the clocks of the voters that have replied, by name
  */
-record ClockRule(int voters, Map<String, Instant> readings, int withoutClock) {
+record ClockRule(int voters, Map<String, Instant> readings) {
 
     /** Bounds that are this close make the remaining replies unnecessary. */
     private static final Duration PRECISION = Duration.ofSeconds(1);
@@ -35,25 +33,21 @@ record ClockRule(int voters, Map<String, Instant> readings, int withoutClock) {
     }
 
     /**
-     * Returns the lower bound, or nothing if too many voters run an earlier release. Such a voter never causes a failure, so
-     * a disagreement that its clock could have resolved also yields the lower bound.
+     * Returns the lower bound.
      *
      * @throws BackendUnavailableException if no majority has replied, or if the clocks disagree
      */
-    Optional<Instant> decide() {
-        if (readings.size() + withoutClock < majority()) {
-            throw new BackendUnavailableException("only " + (readings.size() + withoutClock) + " of " + voters
-                    + " Raft voters replied to a read of their clocks");
-        }
+    Instant decide() {
         if (readings.size() < majority()) {
-            return Optional.empty();
+            throw new BackendUnavailableException(
+                    "only " + readings.size() + " of " + voters + " Raft voters replied to a read of their clocks");
         }
-        if (withoutClock == 0 && !isWithin(MAX_DISAGREEMENT)) {
+        if (!isWithin(MAX_DISAGREEMENT)) {
             throw new BackendUnavailableException(
                     "no majority of the " + voters + " Raft voters has wall clocks within " + Text.of(MAX_DISAGREEMENT)
                             + " of each other; correct the wrong one among " + new TreeMap<>(readings));
         }
-        return Optional.of(lowerBound());
+        return lowerBound();
     }
 
     private boolean isWithin(Duration limit) {

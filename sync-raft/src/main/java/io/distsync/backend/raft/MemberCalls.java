@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.distsync.backend.raft.internal.disk.Identity;
 import io.distsync.backend.raft.internal.disk.Peer;
 import io.distsync.backend.raft.internal.disk.Settings;
-import io.distsync.backend.raft.internal.state.Format;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +25,7 @@ record MemberCalls(Settings settings, Router router, Transport transport) {
         return List.copyOf(members.values());
     }
 
-    /** Returns a {@link Reply.Status}, or {@link Reply.Rejected} if the member runs an earlier release. */
+    /** Returns a {@link Reply.Status}, or a failure. */
     CompletionStage<Reply> status(Peer member) {
         return send(member, new Request.Status());
     }
@@ -52,7 +51,7 @@ record MemberCalls(Settings settings, Router router, Transport transport) {
                         + members.stream().map(Peer::name).toList())));
     }
 
-    /** Greets the member first, because an earlier release answers an unknown request like a broken connection. */
+    /** Greets the member first, so that a request to a silent member is known to have had no effect. */
     private CompletionStage<Reply> send(Peer member, Request request) {
         if (member.name().equals(settings.name())) {
             return router.serve(new Transport.Envelope(member.id(), request)).exceptionally(Transport::unknown);
@@ -67,9 +66,7 @@ record MemberCalls(Settings settings, Router router, Transport transport) {
                     || !other.self().name().equals(member.name())) {
                 return completedFuture(new Reply.Unavailable("another node uses the address of " + subject));
             }
-            return greeting.format() < Format.CURRENT
-                    ? completedFuture(new Reply.Rejected(subject + " runs an earlier release; upgrade it"))
-                    : transport.call(member, request);
+            return transport.call(member, request);
         });
     }
 }

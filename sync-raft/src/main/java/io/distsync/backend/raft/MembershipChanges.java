@@ -66,7 +66,7 @@ final class MembershipChanges {
     }
 
     /** Runs an action while the membership is committed and no other change runs. */
-    CompletionStage<Reply> exclusively(RunningGroup group, Supplier<CompletionStage<Reply>> action) {
+    private CompletionStage<Reply> exclusively(RunningGroup group, Supplier<CompletionStage<Reply>> action) {
         if (!group.isMembershipCommitted() || !busy.compareAndSet(false, true)) {
             return unavailable("another membership change is in progress");
         }
@@ -116,10 +116,6 @@ final class MembershipChanges {
             if (!peer.name().equals(name) || !peer.address().equals(address)) {
                 return rejected(
                         "the node at " + address + " is configured as '" + peer.name() + "' at " + peer.address());
-            }
-            if (greeting.format() < group.topics().logFormat()) {
-                return rejected(
-                        "the node at " + address + " runs an earlier release, which cannot read the log; upgrade it");
             }
             if (other.cluster() == null) {
                 return unavailable("the node at " + address + " has not discovered the cluster; check its members");

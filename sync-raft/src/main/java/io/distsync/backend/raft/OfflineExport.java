@@ -151,11 +151,6 @@ final class OfflineExport {
         }
 
         @Override
-        public CompletionStage<Void> requirePurges() {
-            return completedFuture(null);
-        }
-
-        @Override
         public void attach(Feed feed) {}
 
         @Override

@@ -122,19 +122,13 @@ final class RaftInventory implements ResourceKind {
         return member.build();
     }
 
-    /** Describes a member that is silent or runs an earlier release, as far as this member knows it. */
+    /** Describes a member that is silent, as far as this member knows it. */
     private static Resource describeFromOutside(Peer peer, Reply failure, RaftStatus local) {
-        boolean replies = failure instanceof Reply.Rejected;
-        boolean leads = peer.name().equals(local.leader());
-        String role = replies && peer.voter() ? (leads ? "leader" : "follower") : configuredRole(peer);
         Resource.Builder member =
-                start(peer, role, replies ? "outdated" : "unreachable").problem(sentence(failure.reason()));
+                start(peer, configuredRole(peer), "unreachable").problem(sentence(failure.reason()));
         local.members().stream()
                 .filter(known -> known.name().equals(peer.name()))
                 .forEach(known -> member.detail("lag", known.lag()));
-        if (role.equals("follower") && local.hasMajority()) {
-            member.offer(offerToLead(local.term()));
-        }
         return member.build();
     }
 

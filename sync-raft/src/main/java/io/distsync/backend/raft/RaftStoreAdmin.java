@@ -14,12 +14,10 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.raft.internal.state.Command;
-import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.backend.raft.internal.state.StateSnapshot;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.backend.support.TopicStores;
 import io.distsync.error.DeadlineExceededException;
-import io.distsync.error.RejectedException;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
@@ -31,16 +29,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements {@link StoreAdmin} on a {@link Store}. The reads are linearizable and need only format 1, so they work beside members
- * of an earlier release. Thread-safe.
- */
+/** Implements {@link StoreAdmin} on a {@link Store}. The reads are linearizable. Thread-safe. */
 final class RaftStoreAdmin implements StoreAdmin {
 
     private final Store store;
-
-    /** Whether the log is known to have format 2. It never returns to format 1. */
-    private volatile boolean upgraded;
 
     RaftStoreAdmin(Store store) {
         this.store = store;
@@ -100,12 +92,12 @@ final class RaftStoreAdmin implements StoreAdmin {
 
     @Override
     public CompletionStage<Boolean> load(TopicPart part) {
-        return isolate(writeIfUpgraded(new Command.Load(part)));
+        return isolate(store.write(new Command.Load(part)));
     }
 
     @Override
     public CompletionStage<Void> raiseEpoch(long minimum) {
-        return isolate(writeIfUpgraded(new Command.RaiseEpoch(minimum)).thenAccept(opened -> {}));
+        return isolate(store.write(new Command.RaiseEpoch(minimum)).thenAccept(opened -> {}));
     }
 
     @Override
@@ -115,13 +107,12 @@ final class RaftStoreAdmin implements StoreAdmin {
 
     @Override
     public CompletionStage<Boolean> purge(String topic, Version head, long idleMillis) {
-        return isolate(store.requirePurges()
-                .thenCompose(supported -> head.isAbsent()
-                        ? completedFuture(false)
-                        : store.write(new Command.Purge(topic, head, idleMillis))));
+        return head.isAbsent()
+                ? completedFuture(false)
+                : isolate(store.write(new Command.Purge(topic, head, idleMillis)));
     }
 
-    /** Copies this member's state between two log entries. The other members take no part, so they may run any release. */
+    /** Copies this member's state between two log entries. The other members take no part. */
     @Override
     public Optional<StoreSnapshot> openSnapshot() {
         try {
@@ -135,21 +126,5 @@ final class RaftStoreAdmin implements StoreAdmin {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         }
-    }
-
-    /** A member of format 1 would stop at the command. */
-    private <R> CompletionStage<R> writeIfUpgraded(Command<R> command) {
-        if (upgraded) {
-            return store.write(command);
-        }
-        return store.current().thenCompose(current -> {
-            if (current.topics().format() < Format.CURRENT) {
-                throw new RejectedException(
-                        "the Raft cluster cannot restore data until all its members are upgraded and"
-                                + " running, or removed; the leader's log event sync.raft.format_pending names the others");
-            }
-            upgraded = true;
-            return store.write(command);
-        });
     }
 }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.distsync.admin.ResourceKind;
 import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
-import io.distsync.backend.StoreAdmin;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.raft.internal.disk.Address;
 import io.distsync.backend.raft.internal.disk.OfflineReader;
@@ -112,20 +111,11 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
 
     /**
      * Reads the median of the wall clocks of the voters. The read fails if no majority replies, or if the replies leave the
-     * median uncertain by more than a minute. The result is empty while too many voters run a release that reports no clock.
+     * median uncertain by more than a minute.
      */
     @Override
     public CompletionStage<Optional<Instant>> readClock() {
         return super.readClock();
-    }
-
-    /**
-     * Returns the operations for the inventory, backups and restores. The cluster rejects a restore until all its members have
-     * run a release that supports it.
-     */
-    @Override
-    public Optional<StoreAdmin> admin() {
-        return super.admin();
     }
 
     @Override
@@ -169,8 +159,8 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
      * Moves the leadership to a voter. Calls wait during the move, and leases continue. The stage completes when the voter has
      * won the election, or immediately if it already leads.
      *
-     * <p>Any member accepts this call. The stage fails with a {@link RejectedException} if the term has ended, the name is not
-     * that of a voter, or the leader runs an earlier release. It fails with another {@link
+     * <p>Any member accepts this call. The stage fails with a {@link RejectedException} if the term has ended or the name is not
+     * that of a voter. It fails with another {@link
      * io.distsync.error.NotAppliedException} if no member leads, or if the voter is silent or lags. After an {@link
      * io.distsync.error.OutcomeUnknownException}, {@link #status()} shows the leader.
      *
@@ -186,7 +176,7 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
      * member's disk.
      *
      * <p>Any member accepts this call, even without a majority. The stage fails with a {@link RejectedException} if the member
-     * is unknown, is in another term, or runs an earlier release. Otherwise, it has the outcomes of {@link #addMember}.
+     * is unknown or in another term. Otherwise, it has the outcomes of {@link #addMember}.
      *
      * @param term the {@linkplain RaftStatus#term() term} that the caller has seen
      */

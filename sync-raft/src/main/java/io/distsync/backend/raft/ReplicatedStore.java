@@ -130,11 +130,6 @@ final class ReplicatedStore implements Store, TopicStateMachine.Observer, AutoCl
         return current().thenCompose(upToDate -> router.readClock());
     }
 
-    @Override
-    public CompletionStage<Void> requirePurges() {
-        return current().thenCompose(upToDate -> router.requirePurges());
-    }
-
     private long deadlineNanos() {
         return clock.nanos() + settings.requestTimeout().toNanos();
     }

@@ -1,9 +1,10 @@
 package io.distsync.backend.raft;
 
+import static java.util.Objects.requireNonNull;
+
 import io.distsync.backend.raft.internal.disk.Identity;
 import io.distsync.backend.raft.internal.state.Decoder;
 import io.distsync.backend.raft.internal.state.Encoder;
-import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.backend.raft.internal.state.Lineage;
 import io.distsync.backend.raft.internal.state.StateDigest;
 import java.time.Instant;
@@ -13,27 +14,21 @@ import org.jspecify.annotations.Nullable;
 /** The reply to a {@link Request}. Failures are replies too. */
 sealed interface Reply {
 
+    /** The format of the log, which a greeting announces. A leader of 0.7.0 refuses topic removals beside a lower one. */
+    int LOG_FORMAT = 3;
+
     /** The request succeeded. */
     record Done() implements Reply {}
 
     /**
      * A node's identity and the sorted names of its configured voters.
      *
-     * @param format the newest {@link Format} that the node can read
-     * @param hasMajority whether a majority has recently confirmed the node's state; a node of format 1 reports false
+     * @param hasMajority whether a majority has recently confirmed the node's state
      */
-    record Greeting(Identity identity, List<String> voters, int format, boolean hasMajority, Lineage lineage)
-            implements Reply {}
+    record Greeting(Identity identity, List<String> voters, boolean hasMajority, Lineage lineage) implements Reply {}
 
-    /**
-     * A member's current term, and the latest digest of its state.
-     *
-     * @param clock the member's wall clock, which earlier releases omit
-     */
-    record Term(
-            long term,
-            @Nullable StateDigest digest,
-            @Nullable Instant clock) implements Reply {}
+    /** A member's current term, the latest digest of its state, and its wall clock. */
+    record Term(long term, @Nullable StateDigest digest, Instant clock) implements Reply {}
 
     /** A log index that covers every write completed before the request, and the leader's log time. */
     record ReadPoint(long index, long logMillis) implements Reply {}
@@ -90,10 +85,10 @@ sealed interface Reply {
             out.number('P').number(point.index()).number(point.logMillis());
         } else if (this instanceof Term term) {
             out.number('T').number(term.term()).optional(term.digest(), digest -> digest.write(out));
-            out.optional(term.clock(), clock -> out.number(clock.toEpochMilli()));
+            out.flag(true).number(term.clock().toEpochMilli()); // The format makes the clock optional.
         } else if (this instanceof Greeting greeting) {
             greeting.identity().write(out.number('G'));
-            out.list(greeting.voters(), out::text).number(greeting.format()).flag(greeting.hasMajority());
+            out.list(greeting.voters(), out::text).number(LOG_FORMAT).flag(greeting.hasMajority());
             greeting.lineage().write(out);
         } else if (this instanceof Status status) {
             out.number('S').text(status.role().name()).number(status.term());
@@ -116,15 +111,9 @@ sealed interface Reply {
             case 'T' ->
                 new Term(
                         in.number(),
-                        in.hasMore() ? in.optional(() -> StateDigest.read(in)) : null,
-                        in.hasMore() ? in.optional(() -> Instant.ofEpochMilli(in.number())) : null);
-            case 'G' ->
-                new Greeting(
-                        Identity.read(in),
-                        in.list(in::text),
-                        in.hasMore() ? in.integer() : Format.FIRST,
-                        in.hasMore() && in.flag(),
-                        Lineage.read(in));
+                        in.optional(() -> StateDigest.read(in)),
+                        requireNonNull(in.optional(() -> Instant.ofEpochMilli(in.number()))));
+            case 'G' -> readGreeting(in);
             case 'S' ->
                 new Status(
                         RaftStatus.Role.valueOf(in.text()),
@@ -140,5 +129,13 @@ sealed interface Reply {
             case 'U' -> new Unavailable(in.text());
             default -> throw Decoder.unknown("reply", tag);
         };
+    }
+
+    private static Reply readGreeting(Decoder in) {
+        Identity identity = Identity.read(in);
+        List<String> voters = in.list(in::text);
+        return in.hasMore() && in.integer() >= LOG_FORMAT
+                ? new Greeting(identity, voters, in.flag(), Lineage.read(in))
+                : new Rejected("it runs a release that cannot read the log; stop all members, and upgrade them");
     }
 }

@@ -30,13 +30,13 @@ sealed interface Request {
     /** Asks the leader to remove a member. */
     record Remove(String name) implements Request {}
 
-    /** Asks any node for its {@link Reply.Status}. Requires format 2. */
+    /** Asks any node for its {@link Reply.Status}. */
     record Status() implements Request {}
 
-    /** Asks the leader of a term to hand its role to a member. Requires format 2. */
+    /** Asks the leader of a term to hand its role to a member. */
     record Lead(String name, long term) implements Request {}
 
-    /** Asks a member to write a snapshot, if it is still in the term. Requires format 2. */
+    /** Asks a member to write a snapshot, if it is still in the term. */
     record Snapshot(long term) implements Request {}
 
     default void write(Encoder out) {

@@ -39,9 +39,6 @@ interface Store {
     /** Reads the wall clock that a majority of the voters vouches for; see {@link ClockRule}. */
     CompletionStage<Optional<Instant>> readClock();
 
-    /** Fails as not applied unless the members can read a {@link Command.Purge}; see {@link PurgeSurvey}. */
-    CompletionStage<Void> requirePurges();
-
     /** Attaches a feed, which then receives the connection state unless the member is still starting. */
     void attach(Feed feed);
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.backend.raft.internal.disk.FormedCluster;
 import io.distsync.backend.raft.internal.disk.Identity;
 import io.distsync.backend.raft.internal.disk.Peer;
-import io.distsync.backend.raft.internal.state.Format;
 import io.distsync.backend.raft.internal.state.Lineage;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,18 +47,12 @@ class BootstrapRuleTest {
                 decide(
                         "a",
                         empty("b"),
-                        new Reply.Greeting(
-                                empty("c").identity(), List.of("c", "d"), Format.CURRENT, false, Lineage.EMPTY)),
+                        new Reply.Greeting(empty("c").identity(), List.of("c", "d"), false, Lineage.EMPTY)),
                 "[c, d]");
         assertWaits(
                 decide(
                         "a",
-                        new Reply.Greeting(
-                                new Identity("other", peer("b"), existing),
-                                VOTERS,
-                                Format.CURRENT,
-                                false,
-                                Lineage.EMPTY)),
+                        new Reply.Greeting(new Identity("other", peer("b"), existing), VOTERS, false, Lineage.EMPTY)),
                 "cluster 'other'");
     }
 
@@ -90,8 +83,7 @@ class BootstrapRuleTest {
     }
 
     private static Reply.Greeting in(@Nullable FormedCluster cluster, String name) {
-        return new Reply.Greeting(
-                new Identity("cluster", peer(name), cluster), VOTERS, Format.CURRENT, false, Lineage.EMPTY);
+        return new Reply.Greeting(new Identity("cluster", peer(name), cluster), VOTERS, false, Lineage.EMPTY);
     }
 
     private static Peer peer(String name) {

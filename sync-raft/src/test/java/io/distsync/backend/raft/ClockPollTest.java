@@ -37,9 +37,7 @@ class ClockPollTest {
         "31536000 0 2 4, 2",
         "31536000 31536000 0 2 4, 4",
         "-31536000 -31536000 0 2 4, 0",
-        "31536000 down 0 2 4, 2",
-        "0 old 0, 0",
-        "31536000 0 old, 0"
+        "31536000 down 0 2 4, 2"
     })
     void resultIsTheLatestTimeThatAMajorityHasReached(String voters, long seconds) {
         assertThat(answer(poll(voters))).contains(NOW.plusSeconds(seconds));
@@ -52,13 +50,7 @@ class ClockPollTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0 old old", "0 old down", "old old old", "0 0 old old old"})
-    void resultIsEmptyIfTooManyVotersRunAnEarlierRelease(String voters) {
-        assertThat(answer(poll(voters))).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0 down down", "0 down", "0 old down down down"})
+    @ValueSource(strings = {"0 down down", "0 down", "0 0 down down down"})
     void readFailsWithoutAMajority(String voters) {
         assertThatThrownBy(() -> answer(poll(voters)))
                 .isInstanceOf(BackendUnavailableException.class)
@@ -85,7 +77,6 @@ class ClockPollTest {
         return switch (voter) {
             case "silent" -> new CompletableFuture<>();
             case "down" -> completedFuture(new Reply.Unavailable("down"));
-            case "old" -> received(Encoder.encode(out -> out.number('T').number(1)));
             default -> received(Encoder.encode(new Reply.Term(1, null, NOW.plusSeconds(Long.parseLong(voter)))::write));
         };
     }

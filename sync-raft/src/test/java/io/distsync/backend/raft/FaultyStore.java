@@ -98,11 +98,6 @@ final class FaultyStore implements Store, Store.Feed {
     }
 
     @Override
-    public CompletionStage<Void> requirePurges() {
-        return member.requirePurges();
-    }
-
-    @Override
     public void attach(Feed feed) {
         client = feed;
         member.attach(this);

@@ -68,14 +68,6 @@ public enum RaftLogEvent implements DocumentedLogEvent {
             "the leader trims histories below their retention to stay within the quota"),
     STATE_LARGE("sync.raft.state_large", Level.WARN, "the state has reached 80 % of its quota"),
     STATE_DIFFERS("sync.raft.state_differs", Level.ERROR, "another member has a different state at the same log index"),
-    FORMAT_PENDING(
-            "sync.raft.format_pending",
-            Level.INFO,
-            "a member is silent or runs an earlier release, so the log keeps its earlier format"),
-    FORMAT_UPGRADED(
-            "sync.raft.format_upgraded",
-            Level.INFO,
-            "all members support the current format of the log, and the cluster now uses it"),
     CALLER_REJECTED(
             "sync.raft.caller_rejected", Level.WARN, "a caller's certificate is trusted but names no member's host"),
     COMMAND_FAILED(

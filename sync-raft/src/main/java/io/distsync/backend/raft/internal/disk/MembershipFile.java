@@ -49,7 +49,7 @@ public final class MembershipFile {
     }
 
     /**
-     * Makes both files hold the newer of their configurations. Only Ratis's file is current after an earlier release ran.
+     * Makes both files hold the newer of their configurations. A directory of release 7b9415ca has only that of Ratis.
      *
      * @param logged the first configuration entry in the log, which replaces two unusable files
      * @param purged whether the log may lack its start, and therefore the configuration

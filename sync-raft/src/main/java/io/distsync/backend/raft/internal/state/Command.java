@@ -53,8 +53,8 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Tells all members about a place in a queue for turns. It leaves the state unchanged, like the {@link Sweep} without topics
-     * that earlier releases read in its place.
+     * Tells all members about a place in a queue for turns. It leaves the state unchanged, and is stored as a {@link Sweep}
+     * without topics.
      */
     record Queue(Step step, Turns.Place place) implements Command<Boolean> {
 
@@ -71,7 +71,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Opens a new epoch for all topics and returns it. The first one upgrades the state to format 2. */
+    /** Opens a new epoch for all topics and returns it. */
     record OpenEpoch() implements Command<Long> {
 
         @Override
@@ -80,7 +80,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Takes the place of a commit or a load that the leader did not admit, and fails it. Requires format 2. */
+    /** Takes the place of a commit or a load that the leader did not admit, and fails it. */
     record Reject(String reason) implements Command<CommitResult> {
 
         @Override
@@ -89,7 +89,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Trims all but the recent changes of topics, to free memory. Returns the freed bytes. Requires format 2. */
+    /** Trims all but the recent changes of topics, to free memory. Returns the freed bytes. */
     record Trim(List<String> names) implements Command<Long> {
 
         @Override
@@ -98,7 +98,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Stores a part of a restored topic, and returns whether it was applied. Requires format 2. */
+    /** Stores a part of a restored topic, and returns whether it was applied. */
     record Load(TopicPart part) implements Command<Boolean> {
 
         @Override
@@ -107,7 +107,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Gives all later changes at least this epoch, and returns the epoch that is then open. Requires format 2. */
+    /** Gives all later changes at least this epoch, and returns the epoch that is then open. */
     record RaiseEpoch(long minimum) implements Command<Long> {
 
         @Override
@@ -116,7 +116,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Discards the log of an empty topic, and returns whether it did so. Requires {@link Format#WITH_PURGES}. */
+    /** Discards the log of an empty topic, and returns whether it did so. */
     record Purge(String topic, Version head, long idleMillis) implements Command<Boolean> {
         @Override
         public Boolean applyTo(Topics topics) {
@@ -124,7 +124,7 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Changes nothing. Each member computes the digest of its state at this entry. Requires format 2. */
+    /** Changes nothing. Each member computes the digest of its state at this entry. */
     record Digest() implements Command<Digest> {
 
         @Override

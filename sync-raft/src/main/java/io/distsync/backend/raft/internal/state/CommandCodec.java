@@ -79,7 +79,7 @@ public final class CommandCodec {
         out.number(place.id().sender()).number(place.id().sequence()).list(place.keys(), out::text);
     }
 
-    /** Earlier releases ignore the bytes after the names. */
+    /** A place follows the names of a sweep. */
     private static Command<?> readSweepOrQueue(Decoder in) {
         List<String> names = in.list(in::text);
         if (!in.hasMore()) {

@@ -38,7 +38,7 @@ public final class Decoder {
         }
     }
 
-    /** Returns whether a message continues. An earlier release omits the fields that were appended later. */
+    /** Returns whether a message continues. */
     public boolean hasMore() {
         try {
             return !in.isAtEnd();

@@ -6,7 +6,7 @@ package io.distsync.backend.raft.internal.state;
  */
 public record Lineage(long index, long epoch) {
 
-    /** The lineage of an empty state, which is the start of every history. An earlier release reports no other. */
+    /** The lineage of an empty state, which is the start of every history. */
     public static final Lineage EMPTY = new Lineage(-1, 0);
 
     /** The lineage of a node that has not replayed its log yet. */
@@ -21,6 +21,6 @@ public record Lineage(long index, long epoch) {
 
     /** Reads the lineage at the end of a message. */
     public static Lineage read(Decoder in) {
-        return in.hasMore() ? new Lineage(in.number(), in.number()) : EMPTY;
+        return new Lineage(in.number(), in.number());
     }
 }

@@ -85,9 +85,6 @@ public final class Quota {
 
         /** Returns {@code null} if the leader may append the command, and otherwise the reason. */
         public @Nullable String admit(Command<?> command, Topics topics, long nowMillis) {
-            if (topics.format() < Format.CURRENT) {
-                return null; // a member could not read the rejection
-            }
             long reserved = reservedBytes.get(); // before the size, so that no applied commit is missing from both
             long used = reserved + topics.bytes();
             long growth = 0;

@@ -35,6 +35,10 @@ public record StateSnapshot(
         Map<String, Long> idleSince,
         List<TopicImage> topics) {
 
+    // The formats of a snapshot.
+    private static final int WITHOUT_EPOCHS = 1;
+    private static final int WITH_EPOCHS = 2;
+
     public static final StateSnapshot EMPTY = new StateSnapshot(-1, 0, 0, List.of(), Map.of(), List.of());
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -47,7 +51,10 @@ public record StateSnapshot(
         List<TopicImage> sorted =
                 topics.stream().sorted(Comparator.comparing(TopicImage::topic)).toList();
         Encoder.write(new DigestOutputStream(target, checksum), BUFFER_BYTES, out -> {
-            out.number(Format.of(epochs)).number(index).number(logMillis).number(droppedEpoch);
+            out.number(epochs.isEmpty() ? WITHOUT_EPOCHS : WITH_EPOCHS)
+                    .number(index)
+                    .number(logMillis)
+                    .number(droppedEpoch);
             if (!epochs.isEmpty()) {
                 out.list(epochs, epoch -> epoch.write(out));
             }
@@ -60,14 +67,14 @@ public record StateSnapshot(
     public static StateSnapshot readFrom(InputStream source) {
         Decoder in = new Decoder(CodedInputStream.newInstance(source, BUFFER_BYTES));
         int format = in.integer();
-        if (format != Format.FIRST && format != Format.CURRENT) {
+        if (format != WITHOUT_EPOCHS && format != WITH_EPOCHS) {
             throw Decoder.unknown("snapshot format", format);
         }
         return new StateSnapshot(
                 in.number(),
                 in.number(),
                 in.number(),
-                format == Format.FIRST ? List.of() : in.list(() -> Lineage.read(in)),
+                format == WITHOUT_EPOCHS ? List.of() : in.list(() -> Lineage.read(in)),
                 in.map(in::number),
                 in.list(() -> readTopic(in)));
     }

@@ -104,9 +104,6 @@ public final class Topics {
     /** The entries that opened an epoch, oldest first. The list is immutable. */
     private volatile List<Lineage> epochs;
 
-    /** Whether this instance has applied a purge. Snapshots omit it, so that release 0.2.0 can read them. */
-    private volatile boolean hasPurged;
-
     /** The estimated memory of all topics. */
     private long bytes;
 
@@ -260,7 +257,6 @@ public final class Topics {
     }
 
     boolean purge(String topic, Version head, long idleMillis) {
-        hasPurged = true;
         return use(topic, false, store -> store.purge(head, idleMillis, logMillis));
     }
 
@@ -335,13 +331,9 @@ public final class Topics {
         return Math.max(current.opened(), current.dropped());
     }
 
-    public int format() {
-        return Format.of(epochs);
-    }
-
-    /** Returns the format that a member needs to read the applied entries. */
-    public int logFormat() {
-        return hasPurged ? Format.WITH_PURGES : format();
+    /** Returns whether a leader has opened an epoch. */
+    public boolean hasEpoch() {
+        return !epochs.isEmpty();
     }
 
     /** Returns the estimated memory of the state. */

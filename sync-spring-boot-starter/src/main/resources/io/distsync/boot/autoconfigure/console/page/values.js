@@ -13,7 +13,7 @@ const MAX_INLINE_LENGTH = 100;
 const LEVELS = [
   ['good', /^(up|succeeded|applied|completed|current|running|leader|live|healthy|caught.up)$/i],
   ['bad', /^(down|failed|lost|unreachable|timed.out|stuck|stalled)$/i],
-  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|outdated|missing|differs)$/i],
+  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|missing|differs)$/i],
 ];
 
 export function levelOf(status) {
