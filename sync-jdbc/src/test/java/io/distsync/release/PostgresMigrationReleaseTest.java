@@ -1,14 +1,18 @@
 package io.distsync.release;
 
-import org.junit.jupiter.api.Test;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.PostgresStore;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
+import io.distsync.backend.faults.Store;
+import io.distsync.backend.jdbc.Catalog;
+import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.backend.jdbc.ReleasedLayouts;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.postgres.PostgresServer;
-import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,20 +21,64 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Migrates the database of a published release while its nodes write. */
+/** Migrates the dumps of published releases, and the tables under nodes of the previous release. */
 @ServerTest
-class PostgresMigrationReleaseTest {
+public class PostgresMigrationReleaseTest {
 
-    @Test
-    void publishedNodesWorkThroughTheMigrationAndStartAfterIt() {
+    /** Opens a backend that leaves the layout as it is. */
+    public static final class WithoutMigration implements Store.Connector {
+
+        @Override
+        public SyncBackend open(int port) {
+            return JdbcSyncBackend.builder(PostgresServer.dataSource(port, "postgres"))
+                    .createSchema(false)
+                    .build();
+        }
+    }
+
+    @ParameterizedTest(name = "layout {0}")
+    @ValueSource(ints = {1, 2, 3, 4})
+    void dumpOpensWholeWithTheCatalogOfANewStore(int layout) {
+        Release release = ReleasedLayouts.release(layout);
+        try (PostgresStore store = new PostgresStore(PostgresServer.start());
+                Processes processes = new Processes()) {
+            PostgresServer server = store.server();
+            Node published = NodeProcess.connect(processes, release, store.arguments());
+            Contents stored = published.write(release.name(), Sample.EVERYTHING);
+            processes.kill(published.pid());
+            String dump = server.dump("postgres");
+            server.execute("postgres", "DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+            server.restore("postgres", dump);
+            assertThat(layoutOf(store)).isEqualTo(layout);
+
+            Node current = NodeProcess.connect(processes, Release.current(), store.arguments());
+
+            assertThat(current.read(release.name(), Sample.EVERYTHING)).isEqualTo(stored);
+            String fresh = server.createDatabase();
+            server.execute(fresh, PostgresScript.text());
+            // Only an unused store receives the triggers for a subscription, which layout 1 lacks.
+            assertThat(Catalog.of(server, "postgres"))
+                    .containsExactlyElementsOf(Catalog.of(server, fresh).stream()
+                            .filter(object -> layout > 1 || !object.matches("trigger (?!sync_staged).*"))
+                            .toList());
+        }
+    }
+
+    @ParameterizedTest(name = "layout {0}")
+    @ValueSource(ints = {1, 2, 3})
+    void publishedNodesWorkThroughTheMigrationAndStartAfterIt(int layout) {
         Release release = Release.previous();
         try (PostgresStore store = new PostgresStore(PostgresServer.start());
                 Processes processes = new Processes()) {
-            Node running = NodeProcess.launch(processes, release, store.arguments());
-            eventually().untilAsserted(() -> running.head("probe"));
+            store.server().execute("postgres", ReleasedLayouts.script(layout));
+            Node running = NodeProcess.connect(
+                    processes,
+                    release,
+                    List.of(String.valueOf(store.port()), Store.CONNECTOR + WithoutMigration.class.getName()));
             running.listen("state");
             running.increment("state", 1);
             long epoch = running.head("state").epoch();
@@ -43,13 +91,13 @@ class PostgresMigrationReleaseTest {
                 }
             });
 
-            Node current = NodeProcess.launch(processes, Release.current(), store.arguments());
-            eventually().until(() -> store.server().query("postgres", "SELECT layout FROM sync_store"), "4"::equals);
+            assertThat(layoutOf(store)).isEqualTo(layout);
+            Node current = NodeProcess.connect(processes, Release.current(), store.arguments());
+            assertThat(layoutOf(store)).isEqualTo(4);
             current.increment("state", 20);
             stopped.set(true);
             load.join();
-            Node started = NodeProcess.launch(processes, release, store.arguments());
-            eventually().untilAsserted(() -> started.head("probe"));
+            Node started = NodeProcess.connect(processes, release, store.arguments());
             started.increment("state", 1);
 
             List<Long> all =
@@ -69,11 +117,7 @@ class PostgresMigrationReleaseTest {
         try (PostgresStore store = new PostgresStore(server);
                 Processes processes = new Processes()) {
             List<Node> nodes = Stream.of(release, Release.current(), Release.current())
-                    .map(version -> {
-                        Node node = NodeProcess.launch(processes, version, store.arguments());
-                        eventually().untilAsserted(() -> node.head("probe"));
-                        return node;
-                    })
+                    .map(version -> NodeProcess.connect(processes, version, store.arguments()))
                     .toList();
             nodes.get(0).listen("state");
             AtomicLong updates = new AtomicLong();
@@ -96,6 +140,10 @@ class PostgresMigrationReleaseTest {
                     .untilAsserted(() ->
                             assertThat(nodes.get(0).receivedValues("state")).isEqualTo(all));
         }
+    }
+
+    private static int layoutOf(PostgresStore store) {
+        return Integer.parseInt(String.valueOf(store.server().query("postgres", "SELECT layout FROM sync_store")));
     }
 
     private static void onAll(List<Node> nodes, Consumer<Node> work) {

@@ -32,12 +32,10 @@ final class CommitGroups {
 
     private static final Logger log = LoggerFactory.getLogger(CommitGroups.class);
 
-    private final Database database;
     private final Workers workers;
     private final JdbcTurns turns;
 
-    CommitGroups(Database database, Workers workers, JdbcTurns turns) {
-        this.database = database;
+    CommitGroups(Workers workers, JdbcTurns turns) {
         this.workers = workers;
         this.turns = turns;
     }
@@ -98,9 +96,7 @@ final class CommitGroups {
         @Override
         public void run(Database.Session session, Consumer<Boolean> giveBack) {
             List<Member> members = new ArrayList<>(List.of(this));
-            if (database.hasLayoutTwo()) {
-                members.addAll(workers.pool().withdraw(Member.class, MAX_COMMITS - 1));
-            }
+            members.addAll(workers.pool().withdraw(Member.class, MAX_COMMITS - 1));
             (members.size() == 1 ? alone : attempt(members)).run(session, giveBack);
         }
 

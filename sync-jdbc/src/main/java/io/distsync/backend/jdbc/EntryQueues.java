@@ -6,7 +6,6 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Page;
 import io.distsync.backend.Turns;
 import io.distsync.backend.Turns.QueuedEntry;
-import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.HeadWriter;
 import io.distsync.backend.jdbc.internal.connection.WaitConnection;
 import io.distsync.backend.jdbc.internal.connection.Workers;
@@ -31,13 +30,11 @@ final class EntryQueues {
     private static final int MAX_QUEUES = 4_096;
 
     private final Set<String> queues = ConcurrentHashMap.newKeySet();
-    private final Database database;
     private final WaitConnection waits;
     private final HeadWriter writer;
     private final Announcer announcer;
 
-    EntryQueues(Database database, WaitConnection waits, HeadWriter writer, Announcer announcer) {
-        this.database = database;
+    EntryQueues(WaitConnection waits, HeadWriter writer, Announcer announcer) {
         this.waits = waits;
         this.writer = writer;
         this.announcer = announcer;
@@ -61,7 +58,6 @@ final class EntryQueues {
     /** Returns whether the commit only adds and removes the entries of a known queue. */
     boolean admits(String stored, Commit commit) {
         return queues.contains(stored)
-                && database.hasLayoutThree()
                 && commit.mutations().stream()
                         .allMatch(next -> next instanceof Mutation.PutSequential || next instanceof Mutation.Delete);
     }

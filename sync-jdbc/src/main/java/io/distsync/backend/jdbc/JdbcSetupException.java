@@ -19,6 +19,8 @@ public final class JdbcSetupException extends NotAppliedException {
         AMBIGUOUS_SCHEMA,
         /** The tables have a layout that this release cannot use. */
         UNKNOWN_LAYOUT,
+        /** The tables have an earlier layout, and the backend may not or cannot migrate them. */
+        EARLIER_LAYOUT,
         /** The database user lacks a privilege on the schema, a table or a function. */
         MISSING_PRIVILEGE,
         /** The tables exist, but lack their rows or keys, as after a schema-only dump or during a restore. */

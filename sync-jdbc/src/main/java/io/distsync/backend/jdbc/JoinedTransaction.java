@@ -44,7 +44,6 @@ final class JoinedTransaction implements BackendTransaction {
     private final Announcer announcer;
     private final Mover mover;
     private final SecondConnection second;
-    private final boolean hasLayoutTwo;
     private final Map<String, JoinedStaging> areas = new HashMap<>();
 
     /** A rollback to a savepoint may have undone a head. Announcing it costs the receivers only a read of the log. */
@@ -61,15 +60,13 @@ final class JoinedTransaction implements BackendTransaction {
             JdbcSettings settings,
             Announcer announcer,
             Mover mover,
-            SecondConnection second,
-            boolean hasLayoutTwo) {
+            SecondConnection second) {
         this.connection = connection;
         this.dialect = dialect;
         this.settings = settings;
         this.announcer = announcer;
         this.mover = mover;
         this.second = second;
-        this.hasLayoutTwo = hasLayoutTwo;
     }
 
     @Override
@@ -119,7 +116,7 @@ final class JoinedTransaction implements BackendTransaction {
             Dialect.Read read = dialect.read(connection, stored, selection, true);
             Page page = read.page();
             if (page != null && !read.staged().isEmpty()) {
-                Page staged = !hasLayoutTwo || locked.contains(stored) ? null : versions.apply(read.staged());
+                Page staged = locked.contains(stored) ? null : versions.apply(read.staged());
                 page = staged == null ? null : merge(page, staged, selection);
             }
             return page == null ? lockAndRead(stored, selection) : page;
@@ -168,8 +165,7 @@ final class JoinedTransaction implements BackendTransaction {
     @Override
     public Optional<StagingArea> staging(String topic) {
         String stored = stored(topic);
-        return hasLayoutTwo
-                        && !locked.contains(stored)
+        return !locked.contains(stored)
                         && mover.hasStarted(() -> run(
                                 "the staged append to topic '" + topic + "'",
                                 () -> dialect.staging().hasStarted(connection)))
@@ -218,9 +214,8 @@ final class JoinedTransaction implements BackendTransaction {
 
     /** Before its first lock in a topic, the transaction gives way to the nodes that are waiting for their turn. */
     Dialect.Locking locking(List<String> topics, Collection<String> keys) {
-        List<String> awaited = topics.stream()
-                .filter(topic -> hasLayoutTwo && !locked.contains(topic))
-                .toList();
+        List<String> awaited =
+                topics.stream().filter(topic -> !locked.contains(topic)).toList();
         locked.addAll(awaited);
         return new Dialect.Locking(
                 true,

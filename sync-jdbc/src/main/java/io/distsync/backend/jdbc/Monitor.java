@@ -60,7 +60,6 @@ final class Monitor {
     private final Announcer announcer;
     private final Sweeper sweeper;
     private final JdbcTurns turns;
-    private final Migration migration;
     private final Thread thread = new Thread(this::run, "distsync-jdbc-monitor");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final String probeChannel = "distsync_probe_" + UUID.randomUUID();
@@ -72,6 +71,7 @@ final class Monitor {
 
     // Only the thread accesses these fields.
     private @Nullable Long incarnation;
+    private int layout;
     private boolean borrowing;
     private boolean listening;
 
@@ -84,8 +84,7 @@ final class Monitor {
             Feeds feeds,
             Announcer announcer,
             Sweeper sweeper,
-            JdbcTurns turns,
-            Migration migration) {
+            JdbcTurns turns) {
         this.database = database;
         this.watchdog = watchdog;
         this.settings = settings;
@@ -94,7 +93,6 @@ final class Monitor {
         this.announcer = announcer;
         this.sweeper = sweeper;
         this.turns = turns;
-        this.migration = migration;
         thread.setDaemon(true);
     }
 
@@ -281,7 +279,7 @@ final class Monitor {
         }
         incarnation = pulse.incarnation();
         serverMillis = pulse.serverMillis();
-        migration.onLayout(pulse.layout());
+        layout = pulse.layout();
         turns.setListening(listening);
         for (String topic : topics) {
             Version head = pulse.heads().getOrDefault(topic, Version.ABSENT);
@@ -306,6 +304,7 @@ final class Monitor {
     private void describe(Link link) throws SQLException {
         Dialect.Room room = measureRoom(link);
         Map<String, String> facts = new HashMap<>(link.run(Dialect::describe));
+        facts.put("layout", Integer.toString(layout));
         facts.put("feed", listening ? "notifications" : "polling");
         if (!room.equals(Dialect.Room.UNLIMITED)) {
             facts.put("freeConnections", Integer.toString(room.free()));

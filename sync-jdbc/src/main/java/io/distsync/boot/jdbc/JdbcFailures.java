@@ -62,10 +62,13 @@ final class JdbcFailures {
                     case AMBIGUOUS_SCHEMA ->
                         "Set sync.jdbc.schema to the existing schema to use its store, or to another schema to keep a separate one.";
                     case MISSING_SCHEMA ->
-                        "Run the scripts in a migration (with Liquibase, set splitStatements to false)."
+                        "Run the script in a migration (with Liquibase, set splitStatements to false)."
                                 + " Alternatively, grant the database user CREATE on the schema and"
                                 + " set sync.jdbc.create-schema=true. If the tables are in another schema, set"
                                 + " sync.jdbc.schema.";
+                    case EARLIER_LAYOUT ->
+                        "Run the script in a migration (with Liquibase, set splitStatements to false). Alternatively, start"
+                                + " a node as the owner of the tables with sync.jdbc.create-schema=true.";
                     case INCOMPLETE_TABLES ->
                         "Start the application when the restore has ended. To begin with an empty store instead, as after a"
                                 + " schema-only dump, run SELECT sync_initialize() in the schema of the tables.";

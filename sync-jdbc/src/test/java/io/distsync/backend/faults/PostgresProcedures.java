@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.jdbc.JdbcSetupException;
-import io.distsync.testsupport.docs.Repository;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.postgres.PostgresServer.Replication;
 import io.distsync.testsupport.postgres.PostgresVersion;
@@ -16,8 +16,6 @@ import java.util.List;
 
 /** The steps of the rows of {@link PostgresProceduresTest}. */
 final class PostgresProcedures {
-
-    private static final String SCRIPTS = "sync-jdbc/src/main/resources/io/distsync/backend/jdbc/";
     private static final List<String> TABLES = List.of(
             "sync.sync_store",
             "sync.sync_log",
@@ -132,16 +130,7 @@ final class PostgresProcedures {
         shop.useSchema("store");
         assertThatThrownBy(() -> shop.settings("early").openBackend()).isInstanceOf(JdbcSetupException.class);
 
-        String searchPath = next("SET search_path");
-        for (String name : List.of(
-                "postgresql/V1__distsync.sql",
-                "layouts/distsync-layout-2.sql",
-                "layouts/distsync-layout-3.sql",
-                "layouts/distsync-layout-4.sql")) {
-            String script = Repository.read(SCRIPTS + name);
-            int block = script.lastIndexOf("DO $$");
-            server.execute(DATABASE, searchPath + ";" + script.substring(block, script.indexOf("$$;", block) + 2));
-        }
+        server.execute(DATABASE, next("SET search_path") + ";" + PostgresScript.text());
         shop.start(NODES);
     }
 

@@ -20,7 +20,6 @@ import io.distsync.backend.jdbc.internal.connection.Workers;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.feed.Notice;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
-import io.distsync.backend.jdbc.internal.postgres.PostgresSchema;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
@@ -202,7 +201,7 @@ class CommitGroupsTest {
     void thePutsOfATopicKeepTheirOrderAndAreAnnounced() throws SQLException {
         List<Commit> commits = puts("a", "b");
         List.copyOf(commits).forEach(commit -> commits.add(put(commit.topic(), commit.known(), 2)));
-        Dialect dialect = new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false);
+        Dialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
         try (Connection listener = store.connect()) {
             dialect.listen(listener, dialect.channel());
 

@@ -55,9 +55,7 @@ public final class JdbcFixture implements BackendFixture {
         this.schema = schema;
         this.admin = connect();
         if (holds("to_regclass('clock') IS NULL")) {
-            execute("CREATE SCHEMA " + schema + ";" + PostgresScript.LAYOUT_1.text() + PostgresScript.LAYOUT_2.text()
-                    + PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text()
-                    + ";"
+            execute("CREATE SCHEMA " + schema + ";" + PostgresScript.text()
                     + "CREATE TABLE clock AS SELECT " + System.currentTimeMillis() + "::bigint AS now;"
                     + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT now FROM " + schema
                     + ".clock'");

@@ -11,7 +11,6 @@ import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
-import io.distsync.backend.jdbc.internal.postgres.PostgresSchema;
 import io.distsync.backend.support.RandomCommits;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.random.RandomTrials;
@@ -47,8 +46,7 @@ class PostgresGroupTest {
     @AutoClose
     private final Connection connection = store.connect();
 
-    private final Dialect dialect =
-            new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false);
+    private final Dialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
     private long sequence;
 
     @Test

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Tests how layout 4 stores large values and returns large pages. */
+/** Tests how the backend stores large values and returns large pages. */
 @ServerTest
 class PostgresLargeDataTest {
 
@@ -72,7 +72,8 @@ class PostgresLargeDataTest {
     }
 
     @Test
-    void packedPagesEqualThoseOfLayoutThree() throws SQLException {
+    void packedPagesEqualOrdinaryPages() throws SQLException {
+        Dialect dialect = new PostgresDialect(store.schema(), store.secondLook(), true, false);
         Random random = new Random(1);
         List<String> starts = List.of("", "a", "b", "\u00e4", "\ud83d\ude00");
         try (Connection connection = store.connect()) {
@@ -86,8 +87,8 @@ class PostgresLargeDataTest {
                 store.execute("UPDATE clock SET now = now + 1000");
                 connection.setAutoCommit(false);
                 connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ); // hides the sweeps
-                assertThat(dialect(4).readBounded(connection, "t", range))
-                        .isEqualTo(dialect(3).readBounded(connection, "t", range));
+                assertThat(dialect.readBounded(connection, "t", range))
+                        .isEqualTo(dialect.read(connection, "t", range, true));
                 connection.commit();
                 switch (random.nextInt(6)) {
                     case 0 -> map.put(key, LARGE);
@@ -96,9 +97,5 @@ class PostgresLargeDataTest {
                 }
             }
         }
-    }
-
-    private Dialect dialect(int layout) {
-        return new PostgresDialect(store.schema(), layout, store.secondLook(), true, false);
     }
 }

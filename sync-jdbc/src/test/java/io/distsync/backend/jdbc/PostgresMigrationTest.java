@@ -5,7 +5,6 @@ import static io.distsync.backend.jdbc.Contention.inThread;
 import static io.distsync.backend.jdbc.Contention.increment;
 import static io.distsync.backend.jdbc.Contention.join;
 import static io.distsync.backend.jdbc.Contention.place;
-import static io.distsync.backend.jdbc.Contention.put;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,10 +13,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
-import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Turns.Place;
 import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.RejectedException;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
@@ -26,22 +26,34 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.LoggerFactory;
 
-/** Tests the steps from layout 1 to the current layout. */
+/** Tests the migration of earlier layouts, by a node and by the script. */
 @ServerTest
 class PostgresMigrationTest {
+
+    private static final String SLEEPING_SESSIONS =
+            "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
+
+    /** Selects the different combinations of an owner and privileges in the schema {@code shop}. */
+    private static final String PRIVILEGES = """
+            SELECT (SELECT array_agg(DISTINCT relowner::regrole || relacl::text) FROM pg_class WHERE relnamespace = shop AND relkind = 'r')
+                || (SELECT array_agg(DISTINCT proowner::regrole || proacl::text) FROM pg_proc WHERE pronamespace = shop)
+            FROM to_regnamespace('shop') shop""";
 
     private final PostgresServer server = PostgresServer.shared();
     private final String database = server.createDatabase();
@@ -50,9 +62,7 @@ class PostgresMigrationTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
     @BeforeEach
-    void createLayoutOne() {
-        execute(PostgresScript.LAYOUT_1.text() + "CREATE USER " + user
-                + "; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO " + user);
+    void startRecording() {
         lines.list = new CopyOnWriteArrayList<>();
         lines.start();
         logger.addAppender(lines);
@@ -65,6 +75,7 @@ class PostgresMigrationTest {
 
     @Test
     void concurrentNodesMigrateOnceBesideAnOpenTransaction() throws SQLException {
+        create(1);
         String incarnation = server.query(database, "SELECT sync_incarnation()");
         try (Connection open = server.dataSource(database).getConnection();
                 Statement statement = open.createStatement()) {
@@ -86,135 +97,127 @@ class PostgresMigrationTest {
     }
 
     @Test
-    void blockedMigrationLetsTheNodeStartAndIsRepeated() throws SQLException {
+    void startWaitsForABlockedMigrationWhileOtherSessionsPass() throws SQLException {
+        create(2);
         try (Connection open = server.dataSource(database).getConnection();
-                Statement statement = open.createStatement();
-                JdbcSyncBackend node = builder("postgres").deferConnection().build()) {
-            statement.execute("BEGIN; SELECT FROM sync_store FOR UPDATE");
+                Statement statement = open.createStatement()) {
+            statement.execute("BEGIN; SELECT FROM sync_staged");
+            CompletableFuture<Page> start = inThread(() -> startAndTakeATurn("postgres"));
+            eventually().until(() -> server.query(database, SLEEPING_SESSIONS), "1"::equals);
 
-            node.connect();
-
-            assertThat(node.turns()).isEmpty();
-            assertThat(join(node.commit(put(1, 7)))).isInstanceOf(CommitResult.Committed.class);
+            execute("SELECT sync_heartbeat('{}')");
+            assertThat(start).isNotDone();
             statement.execute("COMMIT");
-            takeATurn(node);
-        }
-    }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void nodeThatMayNotMigrateNamesTheScriptOnceAndNeedsNoRestart(boolean createSchema) throws SQLException {
-        try (JdbcSyncBackend node = builder(createSchema ? user : "postgres")
-                        .createSchema(createSchema)
-                        .build();
-                SyncService service = Contention.service(node);
-                Connection connection = server.dataSource(database).getConnection()) {
-            node.connect();
-            connection.setAutoCommit(false);
-            JdbcTransactions.of(service, node).execute(connection, tx -> tx.update(COUNT, count -> count + 1));
-            assertThat(increment(service)).isEqualTo(2);
-            assertThat(node.turns()).isEmpty();
-            assertThat(node.info().details().get("neededScript")).endsWith("distsync-layout-2.sql");
-            eventually().until(() -> logged("distsync-layout-2.sql") > 0);
-
-            execute(PostgresScript.LAYOUT_2.text());
-
-            takeATurn(node);
-            assertThat(increment(service)).isEqualTo(3);
-            assertThat(node.info().details()).containsEntry("layout", "2");
-            assertThat(node.info().details().get("neededScript")).endsWith("distsync-layout-3.sql");
-
-            execute(PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text());
-
-            eventually()
-                    .untilAsserted(() -> assertThat(node.info().details())
-                            .containsEntry("layout", "4")
-                            .doesNotContainKey("neededScript"));
-            assertThat(logged("distsync-layout-2.sql")).isOne();
+            join(start);
         }
     }
 
     @Test
-    void newObjectsHaveTheOwnerAndThePrivilegesOfTheOldOnes() {
+    @FullBuildTest
+    void startFailsIfTheMigrationStaysBlocked() throws SQLException {
+        create(2);
+        try (Connection open = server.dataSource(database).getConnection();
+                Statement statement = open.createStatement()) {
+            statement.execute("BEGIN; SELECT FROM sync_staged");
+
+            assertStartIsRefused(builder("postgres"), "a dump or a long transaction");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    @DisplayName("S18: a node that may not migrate an earlier layout refuses it, and names the script")
+    void nodeThatMayNotMigrateNamesTheScript(int layout) {
+        create(layout);
+        List<String> before = Catalog.of(server, database);
+
+        assertStartIsRefused(builder("postgres").createSchema(false), "layout " + layout);
+        assertStartIsRefused(builder(user), "their migration failed");
+
+        assertThat(Catalog.of(server, database)).isEqualTo(before);
+        execute(PostgresScript.text());
+        startAndTakeATurn(user);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void scriptRunsTwiceAndGivesTheCatalogOfANewStore(int layout) {
+        String fresh = server.createDatabase();
+        server.execute(fresh, PostgresScript.text());
+        execute(ReleasedLayouts.script(layout));
+
+        execute(PostgresScript.text() + PostgresScript.text());
+
+        assertThat(Catalog.of(server, database)).containsExactlyElementsOf(Catalog.of(server, fresh));
+    }
+
+    /** Nodes never run the script on this layout, so a change of a function needs a new one. */
+    @Test
+    void scriptChangesNothingInAStoreOfItsLayout() {
+        create(4);
+        execute("GRANT TRIGGER ON sync_staged TO " + user + "; REVOKE ALL ON FUNCTION sync_with_lz4 FROM PUBLIC");
+        List<String> before = Catalog.of(server, database);
+
+        execute(PostgresScript.text());
+
+        assertThat(Catalog.of(server, database)).containsExactlyElementsOf(before);
+    }
+
+    @Test
+    void scriptLeavesALaterLayout() {
+        execute(PostgresScript.text() + "UPDATE sync_store SET layout = 5;"
+                + "CREATE OR REPLACE FUNCTION sync_now() RETURNS bigint LANGUAGE sql AS 'SELECT 7'");
+        List<String> before = Catalog.of(server, database);
+
+        execute(PostgresScript.text());
+
+        assertThat(Catalog.of(server, database)).containsExactlyElementsOf(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TRUNCATE sync_store",
+                "ALTER TABLE sync_entry DROP CONSTRAINT sync_entry_pkey; UPDATE sync_store SET incarnation = 0"
+            })
+    void scriptRefusesARestoreInProgress(String unfinished) {
+        create(1);
+        execute(unfinished);
+
+        assertThatThrownBy(() -> execute(PostgresScript.text())).hasMessageContaining("tables are incomplete");
+    }
+
+    @Test
+    void migrationLeavesATableOfTheApplication() {
+        create(1);
+        execute("CREATE TABLE sync_place (id integer); GRANT ALL ON sync_place TO " + user);
+
+        assertStartIsRefused(builder("postgres"), "sync_place");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void newObjectsHaveTheOwnerAndThePrivilegesOfTheOldOnes(int layout) {
         execute("""
-                CREATE ROLE "%1$s Owner"; CREATE ROLE %1$s_stranger;
+                CREATE USER %1$s; CREATE ROLE "%1$s Owner"; CREATE ROLE %1$s_stranger;
                 CREATE SCHEMA shop AUTHORIZATION "%1$s Owner"; SET search_path = shop; SET ROLE "%1$s Owner";
                 %2$s
                 REVOKE ALL ON ALL FUNCTIONS IN SCHEMA shop FROM PUBLIC;
                 GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA shop TO %1$s WITH GRANT OPTION;
                 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA shop TO %1$s;
-                RESET ROLE; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO %1$s_stranger""".formatted(user, PostgresScript.LAYOUT_1.text()));
+                RESET ROLE; ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO %1$s_stranger""".formatted(user, ReleasedLayouts.script(layout)));
+        String before = server.query(database, PRIVILEGES);
 
-        execute("SET search_path = shop;" + PostgresScript.LAYOUT_2.text() + PostgresScript.LAYOUT_3.text()
-                + PostgresScript.LAYOUT_4.text());
+        execute("SET search_path = shop;" + PostgresScript.text());
 
-        assertThat(server.query(database, """
-                SELECT (SELECT count(DISTINCT (relowner, relacl::text)) FROM pg_class WHERE relnamespace = shop AND relkind = 'r')
-                    || ' ' || (SELECT count(DISTINCT (proowner, proacl::text)) FROM pg_proc WHERE pronamespace = shop)
-                FROM to_regnamespace('shop') shop""")).isEqualTo("1 1");
-    }
-
-    @Test
-    void scriptIsRepeatableButNeverLowersTheLayout() {
-        execute(PostgresScript.LAYOUT_2.text());
-        execute(PostgresScript.LAYOUT_2.text());
-        startAndTakeATurn(user);
-        execute("UPDATE sync_store SET layout = 3");
-
-        assertThatThrownBy(() -> execute(PostgresScript.LAYOUT_2.text())).hasMessageContaining("later layout");
-    }
-
-    @Test
-    void thirdScriptNeedsLayoutTwoIsRepeatableAndNeverLowersTheLayout() {
-        assertThatThrownBy(() -> execute(PostgresScript.LAYOUT_3.text())).hasMessageContaining("distsync-layout-2.sql");
-        execute(PostgresScript.LAYOUT_2.text() + PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_3.text());
-        execute("TRUNCATE sync_store, sync_topic, sync_entry, sync_log, sync_fence; SELECT sync_initialize()");
-        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("3");
-        execute("UPDATE sync_store SET layout = 4");
-
-        assertThatThrownBy(() -> execute(PostgresScript.LAYOUT_3.text())).hasMessageContaining("later layout");
-    }
-
-    @Test
-    void fourthScriptNeedsLayoutThreeIsRepeatableAndNeverLowersTheLayout() {
-        String script = PostgresScript.LAYOUT_4.text();
-        execute(PostgresScript.LAYOUT_2.text());
-        assertThatThrownBy(() -> execute(script)).hasMessageContaining("distsync-layout-3.sql");
-        execute(PostgresScript.LAYOUT_3.text());
-        startAndTakeATurn(user);
-        execute(script + script);
-        execute("TRUNCATE sync_store, sync_topic, sync_entry, sync_log, sync_fence; SELECT sync_initialize()");
-        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("4");
-        execute("UPDATE sync_store SET layout = 5");
-
-        assertThatThrownBy(() -> execute(script)).hasMessageContaining("later layout");
-    }
-
-    @Test
-    void replacedFunctionsKeepTheirSettings() {
-        execute(PostgresScript.LAYOUT_2.text() + "CREATE TABLE settings AS SELECT oid, proconfig FROM pg_proc");
-
-        execute(PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text());
-
-        assertThat(server.query(
-                        database,
-                        "SELECT string_agg(proname, ' ') FROM pg_proc p JOIN settings s USING (oid)"
-                                + " WHERE p.proconfig IS DISTINCT FROM s.proconfig"))
-                .isNull();
-    }
-
-    @Test
-    void nodeMigratesLayoutTwo() {
-        execute(PostgresScript.LAYOUT_2.text());
-
-        startAndTakeATurn("postgres");
-
-        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("4");
+        assertThat(server.query(database, PRIVILEGES)).isEqualTo(before).contains("Owner");
     }
 
     @Test
     void truncatedAndPublishedTablesKeepTheirTurns() {
-        execute(PostgresScript.LAYOUT_2.text()
+        create(1);
+        execute(PostgresScript.text()
                 + "ALTER TABLE sync_place SET LOGGED; CREATE PUBLICATION everything FOR ALL TABLES");
         execute(
                 "TRUNCATE sync_store, sync_grace, sync_topic, sync_entry, sync_log, sync_fence, sync_eviction, sync_place; SELECT sync_initialize()");
@@ -222,35 +225,46 @@ class PostgresMigrationTest {
         startAndTakeATurn(user);
     }
 
-    @Test
-    @FullBuildTest
-    void dumpOfLayoutTwoReplacesAStoreOfTheLatestLayout() {
-        execute(PostgresScript.LAYOUT_2.text());
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    @DisplayName("S18: after the restore of an older dump, a running node applies nothing until the script has run")
+    void olderDumpUnderARunningNodeFailsItsCallsUntilTheScriptHasRun(int layout) throws SQLException {
+        create(layout);
         String dump = server.dump(database, "--clean", "--if-exists");
-        execute(PostgresScript.LAYOUT_3.text() + PostgresScript.LAYOUT_4.text());
+        try (JdbcSyncBackend node = builder("postgres").build();
+                SyncService service = Contention.service(node);
+                Connection application = server.dataSource(database).getConnection()) {
+            node.connect();
+            application.setAutoCommit(false);
 
-        server.restore(database, dump);
+            server.restore(database, dump);
 
-        startAndTakeATurn(user);
-        assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo("2");
+            eventually().untilAsserted(() -> {
+                assertThat(node.info().details().get("problem")).contains("layout " + layout, "distsync.sql");
+                assertThatThrownBy(() -> node.join(application)).isInstanceOf(RejectedException.class);
+            });
+            assertThatThrownBy(() -> service.send(COUNT, 1L)).isInstanceOf(NotAppliedException.class);
+            assertThat(server.query(database, "SELECT layout FROM sync_store")).isEqualTo(String.valueOf(layout));
+
+            server.restore(database, PostgresScript.text()); // with psql
+
+            takeATurn(node);
+            JdbcTransactions.of(service, node).execute(application, tx -> tx.update(COUNT, count -> count + 1));
+            assertThat(increment(service)).isEqualTo(2);
+        }
     }
 
-    @Test
-    @FullBuildTest
-    void dumpOfEachLayoutReplacesAStoreOfTheOther() {
-        String first = server.dump(database, "--clean", "--if-exists");
-        server.restore(database, "BEGIN;" + PostgresScript.LAYOUT_2.text() + "COMMIT;"); // with psql
-        try (JdbcSyncBackend node = builder(user).build()) {
-            takeATurn(node);
-            String second = server.dump(database, "--clean", "--if-exists");
+    private void create(int layout) {
+        execute(ReleasedLayouts.script(layout) + "CREATE USER " + user
+                + "; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO " + user);
+    }
 
-            server.restore(database, first);
-            eventually().until(() -> node.turns().isEmpty());
-            server.restore(database, second);
-            takeATurn(node);
+    private static void assertStartIsRefused(JdbcSyncBackend.Builder builder, String reason) {
+        try (JdbcSyncBackend node = builder.deferConnection().build()) {
+            assertThatThrownBy(node::connect)
+                    .isInstanceOf(JdbcSetupException.class)
+                    .hasMessageContainingAll(reason, "classpath:io/distsync/backend/jdbc/distsync.sql");
         }
-        server.restore(database, first);
-        startAndTakeATurn("postgres");
     }
 
     private Page startAndTakeATurn(String role) {

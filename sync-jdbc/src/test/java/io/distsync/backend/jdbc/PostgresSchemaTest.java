@@ -172,17 +172,10 @@ class PostgresSchemaTest {
     void renamedSchemaIsRefusedUntilItsFunctionsAreRebound() {
         increment(builder().schema("before"));
         server.execute(database, "ALTER SCHEMA before RENAME TO renamed");
-        for (PostgresScript layout : PostgresScript.values()) {
-            if (layout != PostgresScript.LAYOUT_4) { // The earlier blocks have bound all its functions.
-                assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "last DO block");
-            }
+        assertRefused(builder().schema("renamed"), Problem.UNKNOWN_LAYOUT, "distsync.sql");
 
-            String script = layout.text();
-            int block = script.lastIndexOf("DO $$");
-            server.execute(
-                    database,
-                    "SET search_path = renamed; " + script.substring(block, script.indexOf("$$;", block) + 3));
-        }
+        server.execute(database, "SET search_path = renamed; " + PostgresScript.text());
+
         assertThat(increment(builder().schema("renamed"))).isEqualTo(2);
     }
 
@@ -194,7 +187,7 @@ class PostgresSchemaTest {
         source.setUrl(server.url(database));
         source.setUser(user);
         JdbcSyncBackend.Builder limited = JdbcSyncBackend.builder(source).schema("shop");
-        assertRefused(limited, Problem.MISSING_SCHEMA, "V1__distsync.sql");
+        assertRefused(limited, Problem.MISSING_SCHEMA, "distsync.sql");
 
         increment(builder().schema("shop"));
         assertRefused(limited, Problem.MISSING_PRIVILEGE, "SELECT on sync_");

@@ -25,21 +25,18 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Moves a store to another database, as a blue/green deployment does. */
 @ServerTest
 class PostgresSwitchTest {
 
-    private static final String SCRIPTS = PostgresScript.LAYOUT_1.text() + PostgresScript.LAYOUT_2.text();
+    private static final String SCRIPT = PostgresScript.text();
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @Test
     @FullBuildTest
     @DisplayName("F30: a view is not current until the address leaves the read-only server")
-    void viewIsNotCurrentUntilTheAddressLeavesTheReadOnlyServer(int layout) {
+    void viewIsNotCurrentUntilTheAddressLeavesTheReadOnlyServer() {
         try (PostgresServer blue = PostgresServer.builder()
                         .setting("wal_level", "logical")
                         .setting("max_wal_senders", "10")
@@ -55,11 +52,9 @@ class PostgresSwitchTest {
                 SyncService sync = service(node)) {
             blue.execute(
                     "postgres",
-                    (layout == 1
-                                    ? PostgresScript.LAYOUT_1.text()
-                                    : SCRIPTS + "ALTER TABLE sync_grace SET LOGGED; ALTER TABLE sync_place SET LOGGED;")
+                    SCRIPT + "ALTER TABLE sync_grace SET LOGGED; ALTER TABLE sync_place SET LOGGED;"
                             + "CREATE PUBLICATION everything FOR ALL TABLES");
-            green.execute("postgres", SCRIPTS);
+            green.execute("postgres", SCRIPT);
             DistributedSync<Long> view = join(sync.syncAsync(COUNT));
             increment(sync);
             green.execute(
@@ -98,7 +93,7 @@ class PostgresSwitchTest {
         PostgresServer server = PostgresServer.shared();
         String blue = server.createDatabase();
         String green = server.createDatabase();
-        server.execute(green, SCRIPTS);
+        server.execute(green, SCRIPT);
         PGSimpleDataSource address = new PGSimpleDataSource();
         address.setUrl(server.url(blue));
         address.setApplicationName(blue);
@@ -126,8 +121,7 @@ class PostgresSwitchTest {
         PostgresServer server = PostgresServer.shared();
         String database = server.createDatabase();
         server.execute(
-                database,
-                SCRIPTS + "ALTER TABLE sync_grace SET LOGGED; CREATE PUBLICATION listed FOR TABLE sync_grace");
+                database, SCRIPT + "ALTER TABLE sync_grace SET LOGGED; CREATE PUBLICATION listed FOR TABLE sync_grace");
 
         server.execute(database, "UPDATE sync_store SET incarnation = 0; SELECT sync_sweep(1, 1000, 1000)");
 
@@ -138,12 +132,12 @@ class PostgresSwitchTest {
     void everyTableReceivesAKeyEvenIfItIsPublishedAndHasDuplicates() {
         PostgresServer server = PostgresServer.shared();
         String database = server.createDatabase();
-        server.execute(database, PostgresScript.LAYOUT_1.text());
+        server.execute(database, ReleasedLayouts.script(1));
         server.execute(
                 database,
                 "ALTER TABLE sync_grace SET LOGGED; CREATE PUBLICATION listed FOR TABLE sync_grace; INSERT INTO sync_grace VALUES (0)");
 
-        server.execute(database, PostgresScript.LAYOUT_2.text());
+        server.execute(database, SCRIPT);
 
         assertThat(server.query(
                         database,

@@ -15,7 +15,6 @@ import io.distsync.backend.Turns;
 import io.distsync.backend.Turns.Place;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
-import io.distsync.backend.jdbc.internal.postgres.PostgresSchema;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.testsupport.net.CountingProxy;
@@ -87,7 +86,7 @@ class PostgresTurnsTest {
     void commitInATurnNamesTheHeadAndTheNextPlaceInItsOwnRoundTrip(String setting) throws SQLException {
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setUrl(PostgresServer.url(proxy.port(), database) + "&" + setting);
-        Dialect dialect = new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false);
+        Dialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
         try (JdbcSyncBackend holder = JdbcSyncBackend.builder(source)
                         .schema(store.schema())
                         .withoutSweeps()
@@ -118,8 +117,7 @@ class PostgresTurnsTest {
     void requestEndsEarlyAfterANotificationOrWithoutAListener() {
         join(turns.request(place(1, "")));
         Place next = place(2, "");
-        String channel =
-                new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false).channel();
+        String channel = new PostgresDialect(store.schema(), Duration.ZERO, true, false).channel();
         try (JdbcSyncBackend listening = store.builder(server.port()).build()) {
             eventually().until(() -> listening.info().details().containsKey("feed"));
 

@@ -18,7 +18,6 @@ import io.distsync.backend.Turns;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
-import io.distsync.backend.jdbc.internal.postgres.PostgresSchema;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
@@ -42,8 +41,7 @@ class PostgresWaitFunctionsTest {
     private final PostgresServer server = PostgresServer.shared();
     private final JdbcFixture store = new JdbcFixture(server, server.createDatabase());
     private final Connection writer = store.connect();
-    private final PlaceTable table =
-            new PostgresDialect(store.schema(), PostgresSchema.LAYOUT, Duration.ZERO, true, false).places();
+    private final PlaceTable table = new PostgresDialect(store.schema(), Duration.ZERO, true, false).places();
 
     private Version head = Version.ABSENT;
 

@@ -12,7 +12,6 @@ import io.distsync.DistributedSync;
 import io.distsync.backend.Page;
 import io.distsync.backend.Turns;
 import io.distsync.backend.jdbc.PostgresNodes.Node;
-import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
@@ -265,24 +264,6 @@ class PostgresWaitsTest {
         contend(startFleet(3), 30);
 
         assertThat(server.log()).doesNotContainPattern("sync_await_removals.* does not exist");
-    }
-
-    @Test
-    void nodesOnLayoutTwoStartToWaitAfterAMigrationUnderLoad() {
-        server.execute(
-                nodes.database,
-                "DROP SCHEMA public CASCADE; CREATE SCHEMA public;" + PostgresScript.LAYOUT_1.text()
-                        + PostgresScript.LAYOUT_2.text());
-        List<SyncLocks> fleet = startFleet(3);
-        contend(fleet, 20);
-        assertThat(nodes.proxy.traffic().calls(".sync_await_")).isZero();
-        nodes.proxy.reset();
-        CompletableFuture<?> load = inThread(() -> contendUntilTheyWait(fleet));
-        eventually().until(() -> nodes.proxy.traffic().calls("sync_commit(") > 10);
-
-        server.execute(nodes.database, PostgresScript.LAYOUT_3.text());
-
-        join(load);
     }
 
     /** @param revision the revision of the waiter's entry */

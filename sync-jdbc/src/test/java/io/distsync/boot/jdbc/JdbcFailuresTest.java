@@ -145,7 +145,7 @@ class JdbcFailuresTest {
         void missingSchemaNamesTheScript() {
             assertFails(
                     database.runner().withPropertyValues("sync.jdbc.create-schema=false"),
-                    "V1__distsync.sql",
+                    "jdbc/distsync.sql",
                     "sync.jdbc.create-schema");
         }
 

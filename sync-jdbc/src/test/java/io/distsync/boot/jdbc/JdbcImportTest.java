@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.SyncService;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.backend.jdbc.ReleasedLayouts;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.config.ConfigChange;
@@ -46,6 +47,19 @@ class JdbcImportTest {
                         .withProperty("sync.jdbc.url", database.server.url(database.name))
                         .withProperty("sync.jdbc.schema", "shop")))
                 .containsExactly("hello");
+    }
+
+    /** Flyway and Liquibase run only after the import. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void earlierLayoutIsReadWithoutAMigration(int layout) {
+        store("current");
+        database.execute(ReleasedLayouts.script(layout)
+                + "INSERT INTO sync_topic SELECT * FROM current.sync_topic WHERE topic <> '';"
+                + "INSERT INTO sync_entry SELECT * FROM current.sync_entry WHERE topic <> ''");
+
+        assertThat(read(dataSourceProperties())).containsExactly("hello");
+        assertThat(database.query("SELECT layout FROM public.sync_store")).isEqualTo(String.valueOf(layout));
     }
 
     @Test

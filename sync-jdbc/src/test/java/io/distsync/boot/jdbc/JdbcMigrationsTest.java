@@ -4,6 +4,8 @@ import static io.distsync.boot.jdbc.TestDatabase.visit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
+import io.distsync.backend.jdbc.ReleasedLayouts;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.tier.FullBuildTest;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityListeners;
@@ -33,7 +35,6 @@ import org.springframework.boot.liquibase.autoconfigure.LiquibaseAutoConfigurati
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
-import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 
 /** Tests the creation of the tables beside and by the application's migrations. */
@@ -41,7 +42,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 class JdbcMigrationsTest {
 
     private static final String RESOURCES = "classpath:io/distsync/boot/jdbc/";
-    private static final String SHIPPED = "classpath:io/distsync/backend/jdbc/postgresql";
+    private static final String SCRIPT = "classpath:io/distsync/backend/jdbc/distsync.sql";
 
     private final TestDatabase database = new TestDatabase();
 
@@ -58,33 +59,21 @@ class JdbcMigrationsTest {
                 1);
     }
 
-    @Test
-    void flywayRunsTheScriptForAUserWithoutDdlRights() {
-        assertHasAllTables(
-                asLimitedUser(flyway())
-                        .withPropertyValues(
-                                "spring.flyway.user=postgres",
-                                "spring.flyway.validate-migration-naming=true",
-                                "spring.flyway.locations=" + SHIPPED + "," + RESOURCES + "flyway"),
-                1);
-    }
-
-    @Test
-    void flywayRunsTheSecondScriptUnderAVersionOfTheApplication(@TempDir Path migrations) throws IOException {
-        Files.write(
-                migrations.resolve("V3__distsync_layout_2.sql"),
-                new DefaultResourceLoader()
-                        .getResource("classpath:io/distsync/backend/jdbc/layouts/distsync-layout-2.sql")
-                        .getContentAsByteArray());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void flywayRunsTheScriptForAUserWithoutDdlRights(boolean hasEarlierCopy, @TempDir Path migrations)
+            throws IOException {
+        if (hasEarlierCopy) {
+            Files.writeString(migrations.resolve("V1__distsync.sql"), ReleasedLayouts.script(1));
+        }
+        Files.writeString(migrations.resolve("V3__distsync.sql"), PostgresScript.text());
 
         assertHasAllTables(
                 asLimitedUser(flyway())
                         .withPropertyValues(
                                 "spring.flyway.user=postgres",
-                                "spring.flyway.locations=" + SHIPPED + "," + RESOURCES + "flyway,filesystem:"
-                                        + migrations),
+                                "spring.flyway.locations=" + RESOURCES + "flyway,filesystem:" + migrations),
                 1);
-        assertThat(database.query("SELECT layout FROM sync_store")).isEqualTo("2");
     }
 
     @Test
@@ -98,7 +87,6 @@ class JdbcMigrationsTest {
                 .withPropertyValues("spring.liquibase.user=postgres")
                 .withUserConfiguration(EarlyUser.class)
                 .run(context -> assertThat(visit(context)).isEqualTo(2));
-        assertThat(database.query("SELECT layout FROM sync_store")).isEqualTo("2");
     }
 
     @ParameterizedTest
@@ -133,7 +121,7 @@ class JdbcMigrationsTest {
                         "sync.jdbc.create-schema=false",
                         "spring.sql.init.mode=always",
                         "spring.sql.init.separator=^^^ END OF SCRIPT ^^^",
-                        "spring.sql.init.schema-locations=" + SHIPPED + "/V1__distsync.sql")
+                        "spring.sql.init.schema-locations=" + SCRIPT)
                 .withUserConfiguration(EarlyUser.class)
                 .run(context -> assertThat(visit(context)).isEqualTo(2));
     }

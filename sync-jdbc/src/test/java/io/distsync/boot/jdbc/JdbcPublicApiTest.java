@@ -3,13 +3,16 @@ package io.distsync.boot.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.api.ApiFile;
 import io.distsync.testsupport.api.PublicApi;
 import io.distsync.testsupport.docs.Repository;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.springframework.util.AntPathMatcher;
+import org.springframework.core.io.ClassPathResource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -49,15 +52,13 @@ class JdbcPublicApiTest {
     }
 
     @Test
-    void nativeImageContainsEveryScript() {
+    void nativeImageContainsTheScript() throws IOException {
         String glob = metadata("native-image/io.distsync/sync-jdbc/reachability-metadata.json")
                 .at("/resources/0/glob")
                 .asString();
 
-        assertThat(Repository.files("sync-jdbc/src/main/resources", ".sql"))
-                .isNotEmpty()
-                .allMatch(script -> new AntPathMatcher()
-                        .match("/**/resources/" + glob, script.toUri().getPath()));
+        assertThat(new ClassPathResource(glob).getContentAsString(StandardCharsets.UTF_8))
+                .isEqualTo(PostgresScript.text());
     }
 
     private static List<JsonNode> properties() {

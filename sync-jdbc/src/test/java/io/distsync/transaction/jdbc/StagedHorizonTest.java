@@ -4,6 +4,8 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.backend.jdbc.ReleasedLayouts;
+import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.event.Expected;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
@@ -72,16 +74,16 @@ class StagedHorizonTest extends StagingTestBase {
     }
 
     @Test
-    @DisplayName("T20: the script of layout 3 lets calls pass while it waits for a transaction, and keeps its events")
+    @DisplayName(
+            "T20: the migration of layout 2 lets calls pass while it waits for a transaction, and keeps its events")
     void migrationKeepsStagedEvents() throws Exception {
         String old = server.createDatabase();
-        server.execute(old, script("postgresql/V1__distsync.sql") + script("layouts/distsync-layout-2.sql"));
-        String script = script("layouts/distsync-layout-3.sql");
+        server.execute(old, ReleasedLayouts.script(2));
         try (JdbcSyncBackend node =
                         builder(old).createSchema(false).withoutSweeps().build();
                 Open open = new Open("READ COMMITTED", node, old)) {
             open.stage("a", 1);
-            Future<?> migration = threads.submit(() -> server.execute(old, script));
+            Future<?> migration = threads.submit(() -> server.execute(old, PostgresScript.text()));
             eventually()
                     .until(
                             () -> "t"

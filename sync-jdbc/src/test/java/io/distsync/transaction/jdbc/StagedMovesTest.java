@@ -12,6 +12,7 @@ import io.distsync.Topic;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.backend.jdbc.ReleasedLayouts;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backup.SyncBackups;
 import io.distsync.event.Aggregate;
@@ -216,18 +217,20 @@ class StagedMovesTest extends StagingTestBase {
     }
 
     @Test
-    @DisplayName("T17: on layout 1, and while a writer from that time is open, a staged append locks the event store")
+    @DisplayName(
+            "T17: while a writer from before the migration of layout 1 is open, a staged append locks the event store")
     void waitsForEarlierWriters() throws Exception {
         String old = server.createDatabase();
-        server.execute(old, script("postgresql/V1__distsync.sql"));
-        try (JdbcSyncBackend node = builder(old).createSchema(false).build()) {
+        server.execute(old, ReleasedLayouts.script(1));
+        try (JdbcSyncBackend node = builder(old).deferConnection().build();
+                Connection writer = server.dataSource(old).getConnection();
+                Statement statement = writer.createStatement()) {
+            statement.execute("BEGIN; SELECT sync_lock('{count}', 600000)");
+            node.connect();
             assertThat(locksHead(node, old)).isTrue();
-            try (Open writer = new Open("READ COMMITTED", node, old)) {
-                writer.tx.send(Topic.of("count", Integer.class), 1);
-                server.execute(old, script("layouts/distsync-layout-2.sql"));
-                eventually().until(() -> node.turns().isPresent());
-                assertThat(locksHead(node, old)).isTrue();
-            }
+
+            statement.execute("COMMIT");
+
             eventually().until(() -> !locksHead(node, old));
         }
     }

@@ -13,8 +13,6 @@ import io.distsync.transaction.SyncTransaction;
 import io.distsync.transaction.TransactionParticipant;
 import io.distsync.transaction.jdbc.Bank.Booked;
 import io.distsync.version.Version;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -29,7 +27,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.springframework.core.io.ClassPathResource;
 
 /** A store without sweeps, so staged events stay staged until a call needs them. */
 @ServerTest
@@ -80,10 +77,6 @@ abstract class StagingTestBase {
                 .prefix("shop")
                 .timeout(CALL_TIMEOUT)
                 .transactionIdleTimeout(CALL_TIMEOUT);
-    }
-
-    static String script(String path) throws IOException {
-        return new ClassPathResource(path, JdbcSyncBackend.class).getContentAsString(StandardCharsets.UTF_8);
     }
 
     static Stream<String> levels() {

@@ -22,10 +22,6 @@ public enum JdbcLogEvent implements DocumentedLogEvent {
     SCHEMA_CREATED("sync.jdbc.schema_created", Level.INFO, "this node has created the tables and functions"),
     SCHEMA_MIGRATED(
             "sync.jdbc.schema_migrated", Level.INFO, "this node has brought the tables to the layout of its release"),
-    MIGRATION_NEEDED(
-            "sync.jdbc.migration_needed",
-            Level.WARN,
-            "until the named scripts have run, listeners can miss a burst of expiries, and in layout 1 nodes do not take turns; logged once"),
     POLLING(
             "sync.jdbc.polling",
             Level.INFO,

@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc.internal.connection;
 
+import io.distsync.backend.jdbc.JdbcSetupException;
 import io.distsync.backend.jdbc.internal.JdbcLogEvent;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
@@ -54,7 +55,7 @@ public final class Database {
 
     private volatile @Nullable Dialect dialect;
     private volatile String server = "";
-    private volatile int layout;
+    private volatile @Nullable JdbcSetupException refusal;
     private volatile boolean closed;
 
     public Database(DataSource dataSource, JdbcSettings settings) {
@@ -72,28 +73,17 @@ public final class Database {
         return dialect;
     }
 
-    /** Returns the layout that the latest connection or heartbeat has found, or 0 before the first one. */
-    public int layout() {
-        return layout;
+    /** Throws if the latest connection has found the tables unsuitable, as after the restore of an older dump. */
+    public void requireSuitable() {
+        JdbcSetupException cause = refusal;
+        if (cause != null) {
+            throw new RejectedException(String.valueOf(cause.getMessage()), cause);
+        }
     }
 
     /** Returns the {@linkplain Dialect#identify identity} that the latest connection has found. */
     String server() {
         return server;
-    }
-
-    public void setLayout(int found) {
-        layout = found;
-    }
-
-    /** Returns whether the store has at least layout 2, and thus turns, staged appends and groups of commits. */
-    public boolean hasLayoutTwo() {
-        return layout >= 2;
-    }
-
-    /** Returns whether the store has at least layout 3, and thus waits in the server. */
-    public boolean hasLayoutThree() {
-        return layout >= 3;
     }
 
     /**
@@ -103,7 +93,7 @@ public final class Database {
      * @throws NotAppliedException if the database is unreachable or unsuitable
      */
     public Session connect(Duration timeout) {
-        // Tables that vanish later are being restored or were dropped by mistake. Empty ones would hide that.
+        // Tables that vanish or return to an earlier layout are being restored, or were dropped by mistake.
         return connect(timeout, settings::boundTo);
     }
 
@@ -119,8 +109,8 @@ public final class Database {
                     known == null ? settings : forKnownSchema.apply(known.schema()));
             moveTo(admitted.session().server(), connection).forEach(this::abort);
             setTimeout(connection, timeout);
-            layout = opened.layout();
             dialect = opened;
+            refusal = null;
             return new Session(connection, opened);
         } catch (SQLException e) {
             abandon(connection);
@@ -133,6 +123,9 @@ public final class Database {
                     : new BackendUnavailableException(message, e);
         } catch (RuntimeException e) {
             release(connection);
+            if (e instanceof JdbcSetupException unsuitable) {
+                refusal = unsuitable;
+            }
             throw e instanceof SyncException
                     ? e
                     : new BackendUnavailableException("cannot connect to the database: " + e, e);

@@ -33,7 +33,7 @@ public interface Dialect {
      * @param timeout in a joined transaction, the time for which the client may stay idle while it holds a lock;
      *     otherwise the time to wait for a lock
      * @param explicit whether the timeout of a joined transaction replaces any limit that its session has
-     * @param awaitedTopics the topics whose present places go first, for at most a second; needs layout 2
+     * @param awaitedTopics the topics whose present places go first, for at most a second
      * @param awaitedKeys the keys whose places count, or an empty list for all keys
      */
     record Locking(
@@ -120,7 +120,7 @@ public interface Dialect {
 
     /**
      * Applies puts to different topics in one transaction, and returns their results by topic. It never waits for a head, and
-     * may skip any put, which then has neither an effect nor a result. It skips the topics that have places. Needs layout 2.
+     * may skip any put, which then has neither an effect nor a result. It skips the topics that have places.
      */
     Map<String, CommitResult> commitGroup(Connection connection, List<Put> puts, Locking locking) throws SQLException;
 
@@ -160,12 +160,6 @@ public interface Dialect {
 
     /** Returns the operations on staged appends. */
     StagingTable staging();
-
-    /** Returns the layout that the tables had when the connection was opened. */
-    int layout();
-
-    /** Brings the tables to the layout of this release if they have an earlier one, and returns their layout. Waits only briefly for locks. */
-    int migrate(Connection connection) throws SQLException;
 
     /** Returns the operations for the inventory, backups and restores. */
     AdminStatements admin();

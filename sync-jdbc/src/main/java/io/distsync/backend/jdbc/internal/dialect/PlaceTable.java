@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** The operations on the queues of turns, which need layout 2, and on the queues of entries. The rules of {@link Dialect} apply. */
+/** The operations on the queues of turns and on the queues of entries. The rules of {@link Dialect} apply. */
 public interface PlaceTable {
 
     /**
@@ -28,14 +28,14 @@ public interface PlaceTable {
     /** Appends or renews a place. Waits neither for a head nor for the disk. */
     Standing request(Connection connection, String topic, Place place) throws SQLException;
 
-    /** Like {@link #request}, and waits for the turn in the same round trip. Needs layout 3. */
+    /** Like {@link #request}, and waits for the turn in the same round trip. */
     Standing requestAndAwait(Connection connection, String topic, Place place, Duration wait) throws SQLException;
 
-    /** Waits and reads for {@link Turns#awaitRemovals}. The result is empty if an entry must expire first. Needs layout 3. */
+    /** Waits and reads for {@link Turns#awaitRemovals}. The result is empty if an entry must expire first. */
     Optional<Page> awaitRemovals(Connection connection, String topic, Turns.QueuedEntry entry, Duration wait)
             throws SQLException;
 
-    /** Evaluates a commit to a queue of entries. A removed key is contended if a waiter needs its notice. Needs layout 3. */
+    /** Evaluates a commit to a queue of entries. A removed key is contended if a waiter needs its notice. */
     Reply commitToQueue(Connection connection, String topic, Commit commit, Dialect.Locking locking)
             throws SQLException;
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** The operations of a {@link Dialect} on staged appends. They need layout 2. */
+/** The operations of a {@link Dialect} on staged appends. */
 public interface StagingTable {
 
     /**

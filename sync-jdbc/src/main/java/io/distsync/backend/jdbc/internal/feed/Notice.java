@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a notification: {@code topic epoch revision link}, and for a single commit also {@code previousLink buckets}.
- * Nodes of 0.2.0 send and read only the first four fields.
  *
  * <p>Every database user can listen, so a notice has neither values nor keys. A bucket is one of 4,096 groups of keys.
  *
@@ -54,7 +53,7 @@ public record Notice(String topic, Version head, long previousLink, Set<Integer>
         }
     }
 
-    /** All releases must agree on this function. */
+    /** All nodes must agree on this function. */
     static int bucket(String topic, String key) {
         CRC32 checksum = new CRC32();
         checksum.update((topic + " " + key).getBytes(StandardCharsets.UTF_8));

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
 
     /**
-     * Layout 1 has no function for a purge. One statement suffices: if the head is unchanged after the wait for its lock, the
+     * One statement suffices for a purge: if the head is unchanged after the wait for its lock, the
      * snapshot has the whole log. {@code sync_epoch_floor} fails while a dump is being restored.
      */
     private static final String PURGE = """
@@ -73,7 +73,8 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
             SELECT @schema@.sync_now(), set_config('idle_in_transaction_session_timeout', '5min', true),
                 set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true),
                 CASE WHEN current_setting('transaction_timeout', true) <> '0'
-                    THEN set_config('transaction_timeout', '0', true) END""";
+                    THEN set_config('transaction_timeout', '0', true) END,
+                EXISTS (SELECT FROM @schema@.sync_staged_topics()) AS staged""";
 
     private static final String BEGIN_SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;\n";
 
@@ -139,7 +140,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
 
     @Override
     public Moment beginSnapshot(Connection connection) throws SQLException {
-        String begin = BEGIN_SNAPSHOT + selectStart();
+        String begin = BEGIN_SNAPSHOT + START_SNAPSHOT;
         long deadline = System.nanoTime() + JdbcSettings.SETUP_TIMEOUT.toNanos();
         for (String sql = begin; System.nanoTime() - deadline < 0; sql = MOVE_STAGED + begin) {
             try (Statement statement = connection.createStatement()) {
@@ -163,7 +164,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
     @Override
     public Moment beginStaleSnapshot(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            String sql = inSchema(BEGIN_SNAPSHOT + ACCEPT_READ_ONLY + selectStart());
+            String sql = inSchema(BEGIN_SNAPSHOT + ACCEPT_READ_ONLY + START_SNAPSHOT);
             statement.execute(PostgresPooler.mark(connection, dialect.isPooled(), sql));
             ResultSet row = PostgresDialect.only(lastResult(statement));
             if (row.getBoolean("staged")) {
@@ -174,12 +175,6 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
             }
             return new Moment(dialect.insideTransaction(), row.getLong(1));
         }
-    }
-
-    private String selectStart() {
-        return START_SNAPSHOT
-                + (dialect.layout() < 2 ? ", false" : ", EXISTS (SELECT FROM @schema@.sync_staged_topics())")
-                + " AS staged";
     }
 
     private static ResultSet lastResult(Statement statement) throws SQLException {

@@ -50,7 +50,7 @@ final class PostgresCommit {
         this.dialect = dialect;
         String schema = PostgresSchema.quote(dialect.schema());
         this.plain = Statements.of(schema, "?", statement);
-        this.withLz4 = dialect.layout() < 4 ? plain : Statements.of(schema, schema + ".sync_with_lz4(?)", statement);
+        this.withLz4 = Statements.of(schema, schema + ".sync_with_lz4(?)", statement);
     }
 
     /** Runs the statement. The binder supplies the arguments that follow the call. */

@@ -104,7 +104,6 @@ public final class PostgresDialect implements Dialect {
     }
 
     private final String schema;
-    private final int layout;
     private final Duration secondLook;
     private final boolean readsCommitted;
     private final boolean pooled;
@@ -127,10 +126,9 @@ public final class PostgresDialect implements Dialect {
      * @param readsCommitted whether {@code READ COMMITTED} is the default isolation level
      * @param pooled whether the connections lead to a {@linkplain PostgresPooler pooler}
      */
-    public PostgresDialect(String schema, int layout, Duration secondLook, boolean readsCommitted, boolean pooled) {
+    public PostgresDialect(String schema, Duration secondLook, boolean readsCommitted, boolean pooled) {
         this.pooled = pooled;
         this.schema = schema;
-        this.layout = layout;
         this.secondLook = secondLook;
         this.readsCommitted = readsCommitted;
         this.read = callOf("sync_read", 5);
@@ -143,14 +141,13 @@ public final class PostgresDialect implements Dialect {
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
         this.raiseFence = callOf("sync_raise_fence", 6);
-        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema)
-                + ".sync_now() now, current_setting('transaction_read_only') read_only";
+        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema) + ".sync_now() now";
         this.sweep = callOf("sync_sweep", 3);
     }
 
     /** Returns a dialect whose reads neither begin nor end a transaction. */
     PostgresDialect insideTransaction() {
-        return new PostgresDialect(schema, layout, secondLook, true, pooled);
+        return new PostgresDialect(schema, secondLook, true, pooled);
     }
 
     Duration secondLook() {
@@ -187,7 +184,7 @@ public final class PostgresDialect implements Dialect {
     public Read readBounded(Connection connection, String topic, Selection.Range range) throws SQLException {
         return callBounded(
                 connection,
-                layout < 4 ? read : callOf("sync_read_packed", 5),
+                callOf("sync_read_packed", 5),
                 range,
                 arguments -> arguments.text(topic).selection(range));
     }
@@ -340,16 +337,6 @@ public final class PostgresDialect implements Dialect {
     @Override
     public StagingTable staging() {
         return new PostgresStaging(this);
-    }
-
-    @Override
-    public int layout() {
-        return layout;
-    }
-
-    @Override
-    public int migrate(Connection connection) throws SQLException {
-        return PostgresSchema.migrate(connection, pooled, schema);
     }
 
     @Override

@@ -193,8 +193,8 @@ final class PostgresReplies {
     }
 
     static Dialect.Pulse heartbeat(ResultSet row, String schema) throws SQLException {
-        PostgresSchema.requireWritable(row.getString("read_only")); // the functions of layout 1 do not check it
         PostgresSchema.checkLayout(schema, row.getInt("layout"), row.getInt("oldest_layout"));
+        PostgresSchema.requireMigrated(schema, row.getInt("layout"));
         Map<String, Version> heads = new HashMap<>();
         Array topics = row.getArray("topics");
         if (topics != null) {

@@ -1,7 +1,5 @@
 package io.distsync.backend.jdbc.internal.postgres;
 
-import static java.util.Objects.requireNonNull;
-
 import io.distsync.backend.jdbc.JdbcSetupException;
 import io.distsync.backend.jdbc.internal.JdbcLogEvent;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
@@ -14,8 +12,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,17 +21,20 @@ import org.slf4j.LoggerFactory;
 /** Finds, creates, migrates and checks the tables and functions in PostgreSQL. */
 public final class PostgresSchema {
 
-    public static final int LAYOUT = 4;
+    private static final int LAYOUT = 4;
 
     private static final int OLDEST_SERVER = 14;
 
     private static final Logger log = LoggerFactory.getLogger(PostgresSchema.class);
 
-    private static final String SCRIPTS = PostgresScript.locationsAfter(0);
-
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-    /** The key of the advisory lock that serializes the scripts. It is "distsync" in ASCII. */
+    private static final String STATEMENT_TIMEOUT = "57014";
+
+    /** Ends the wait for a table before the connection times out. */
+    private static final Duration SCRIPT_TIMEOUT = JdbcSettings.SETUP_TIMEOUT.minusSeconds(10);
+
+    /** The key of the advisory lock that serializes the runs of the script. It is "distsync" in ASCII. */
     private static final long CREATION_LOCK = 0x6469737473796E63L;
 
     /** The errors for a relation, a function or a type that already exists. */
@@ -91,7 +92,7 @@ public final class PostgresSchema {
     private PostgresSchema() {}
 
     /**
-     * Checks the database of a new connection, prepares the connection, and creates the schema if the settings allow it.
+     * Checks the database of a new connection, prepares the connection, and creates or migrates the tables if the settings allow it.
      *
      * @throws JdbcSetupException if the database or its schema is unsuitable
      */
@@ -105,12 +106,16 @@ public final class PostgresSchema {
             schema = create(connection, pooled, settings);
         }
         int layout = check(connection, pooled, schema);
+        if (layout < LAYOUT && settings.createSchema()) {
+            migrate(connection, pooled, schema, layout);
+        } else if (settings.sweeps()) { // The configuration import reads before the application's migrations have run.
+            requireMigrated(schema, layout);
+        }
         if (!pooled) { // a client that stops reading a large reply would hold its locks for ever
             queryText(connection, "SELECT set_config('tcp_user_timeout', '10s', false)");
         }
         return new PostgresDialect(
                 schema,
-                layout,
                 settings.secondLook(),
                 "read committed".equals(queryText(connection, "SHOW default_transaction_isolation")),
                 pooled);
@@ -136,11 +141,12 @@ public final class PostgresSchema {
         if (schema == null) {
             throw new RejectedException("the read-only server has no distsync tables");
         }
-        return new PostgresDialect(schema, check(connection, pooled, schema), settings.secondLook(), true, pooled);
+        requireMigrated(schema, check(connection, pooled, schema));
+        return new PostgresDialect(schema, settings.secondLook(), true, pooled);
     }
 
     /** Throws if {@code transaction_read_only} is on, as it is on the former primary after a blue/green switch. */
-    static void requireWritable(@Nullable String readOnly) throws SQLException {
+    private static void requireWritable(@Nullable String readOnly) throws SQLException {
         if ("on".equals(readOnly)) {
             throw new SQLTransientException(
                     "the server is read-only, but distsync needs the primary, except for a backup with allowReadOnly",
@@ -156,6 +162,18 @@ public final class PostgresSchema {
                     "the distsync tables in schema " + quote(schema) + " have layout " + layout
                             + ", but this release supports the layouts 1 to " + LAYOUT);
         }
+    }
+
+    /** Throws if the tables have an earlier layout. */
+    static void requireMigrated(String schema, int layout) {
+        if (layout < LAYOUT) {
+            throw new JdbcSetupException(JdbcSetupException.Problem.EARLIER_LAYOUT, earlierLayout(schema, layout, ""));
+        }
+    }
+
+    private static String earlierLayout(String schema, int layout, String failure) {
+        return "the distsync tables in schema " + quote(schema) + " have layout " + layout + " instead of " + LAYOUT
+                + failure + "; run " + PostgresScript.LOCATION + " as their owner";
     }
 
     /** Returns the name as a quoted identifier. */
@@ -185,32 +203,15 @@ public final class PostgresSchema {
         String missing = "schema " + quote(schema) + " has no distsync tables";
         if (!settings.createSchema()) {
             throw new JdbcSetupException(
-                    JdbcSetupException.Problem.MISSING_SCHEMA, missing + "; create them with " + SCRIPTS);
+                    JdbcSetupException.Problem.MISSING_SCHEMA,
+                    missing + "; create them with " + PostgresScript.LOCATION);
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.setEscapeProcessing(false);
-            statement.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
-            statement.execute(
-                    PostgresPooler.mark(connection, pooled, "SELECT pg_advisory_xact_lock(" + CREATION_LOCK + ")"));
-            boolean absent = queryText(connection, FIND, schema) == null;
-            if (absent) {
-                if (queryText(connection, "SELECT nspname FROM pg_catalog.pg_namespace WHERE nspname = ?::text", schema)
-                        == null) {
-                    statement.execute("CREATE SCHEMA " + quote(schema));
-                }
-                statement.execute("SET LOCAL search_path = " + quote(schema));
-                statement.execute(PostgresScript.dropLeftovers());
-                for (PostgresScript script : PostgresScript.values()) {
-                    statement.execute(script.text());
-                }
-            }
-            statement.execute(PostgresPooler.mark(connection, pooled, "COMMIT"));
-            if (absent) {
+        try {
+            if (runScript(connection, pooled, schema)) {
                 JdbcLogEvent.SCHEMA_CREATED.on(log).log("Created the distsync tables in schema {}", quote(schema));
             }
             return schema;
         } catch (SQLException e) {
-            PostgresDialect.rollBack(connection, e);
             if (DUPLICATES.contains(String.valueOf(e.getSQLState()))) {
                 throw new JdbcSetupException(
                         JdbcSetupException.Problem.NAME_CLASH, clash(schema, PostgresDialect.reason(e)), e);
@@ -220,9 +221,57 @@ public final class PostgresSchema {
                 throw new JdbcSetupException(
                         JdbcSetupException.Problem.MISSING_SCHEMA,
                         missing + ", and creating them failed: " + PostgresDialect.reason(e) + "; create them with "
-                                + SCRIPTS,
+                                + PostgresScript.LOCATION,
                         e);
             }
+            throw e;
+        }
+    }
+
+    private static void migrate(Connection connection, boolean pooled, String schema, int layout) throws SQLException {
+        try {
+            if (runScript(connection, pooled, schema)) {
+                JdbcLogEvent.SCHEMA_MIGRATED
+                        .on(log)
+                        .log("Migrated the distsync tables in schema {} to layout {}", quote(schema), LAYOUT);
+            }
+        } catch (SQLException e) {
+            boolean blocked = STATEMENT_TIMEOUT.equals(e.getSQLState());
+            if (!blocked && !String.valueOf(e.getSQLState()).startsWith("42")) {
+                throw e;
+            }
+            String cause = blocked
+                    ? "a dump or a long transaction has held them for " + SCRIPT_TIMEOUT.toSeconds() + " s"
+                    : PostgresDialect.reason(e);
+            throw new JdbcSetupException(
+                    JdbcSetupException.Problem.EARLIER_LAYOUT,
+                    earlierLayout(schema, layout, ", and their migration failed: " + cause),
+                    e);
+        }
+    }
+
+    /** Runs the script, unless another node has done so meanwhile. Returns whether it has run. */
+    private static boolean runScript(Connection connection, boolean pooled, String schema) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            // A paused node must not keep the lock. Without a lock_timeout, the script pauses between its attempts.
+            statement.execute(
+                    "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = 5000;"
+                            + " SET LOCAL lock_timeout = 0; SET LOCAL statement_timeout = " + SCRIPT_TIMEOUT.toMillis()
+                            + "; SET LOCAL search_path = " + quote(schema));
+            statement.execute(
+                    PostgresPooler.mark(connection, pooled, "SELECT pg_advisory_xact_lock(" + CREATION_LOCK + ")"));
+            if (queryText(connection, "SELECT nspname FROM pg_catalog.pg_namespace WHERE nspname = ?::text", schema)
+                    == null) {
+                statement.execute("CREATE SCHEMA " + quote(schema));
+            }
+            boolean needed = queryText(connection, FIND, schema) == null
+                    || queryText(connection, "SELECT layout FROM sync_store WHERE layout >= " + LAYOUT) == null;
+            statement.execute(
+                    (needed ? PostgresScript.text() : "") + PostgresPooler.mark(connection, pooled, "COMMIT"));
+            return needed;
+        } catch (SQLException e) {
+            PostgresDialect.rollBack(connection, e);
             throw e;
         }
     }
@@ -244,35 +293,6 @@ public final class PostgresSchema {
                     INCOMPLETE
                             + "; wait for the end of a restore, or call sync_initialize() if they are empty on purpose",
                     error);
-        }
-    }
-
-    /** Implements {@link Dialect#migrate}. */
-    static int migrate(Connection connection, boolean pooled, String schema) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.setEscapeProcessing(false);
-            // Calls queue behind a statement that waits for a table, and a paused node would keep its locks.
-            statement.execute("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = 500;"
-                    + " SET LOCAL idle_in_transaction_session_timeout = 5000; SET LOCAL search_path = " + quote(schema)
-                    + "; SELECT pg_advisory_xact_lock(" + CREATION_LOCK + ")");
-            int layout = Integer.parseInt(
-                    requireNonNull(queryText(connection, "SELECT coalesce(max(layout), 0) FROM sync_store")));
-            if (layout >= LAYOUT) {
-                statement.execute("COMMIT");
-                return layout;
-            }
-            // The layout is 0 during a restore, which the script of layout 2 refuses.
-            String scripts = PostgresScript.after(Math.max(1, layout)).stream()
-                    .map(PostgresScript::text)
-                    .collect(Collectors.joining());
-            statement.execute(scripts + PostgresPooler.mark(connection, pooled, "COMMIT"));
-            JdbcLogEvent.SCHEMA_MIGRATED
-                    .on(log)
-                    .log("Migrated the distsync tables in schema {} to layout {}", quote(schema), LAYOUT);
-            return LAYOUT;
-        } catch (SQLException e) {
-            PostgresDialect.rollBack(connection, e);
-            throw e;
         }
     }
 
@@ -309,11 +329,7 @@ public final class PostgresSchema {
             throw new JdbcSetupException(
                     JdbcSetupException.Problem.UNKNOWN_LAYOUT,
                     "the distsync functions in schema " + quote(schema) + " are missing or belong to another schema; "
-                            + "after renaming or copying a schema, run the last DO block of "
-                            + PostgresScript.after(0).stream()
-                                    .limit(layout)
-                                    .map(PostgresScript::location)
-                                    .collect(Collectors.joining(" and of "))
+                            + "after renaming or copying a schema, run " + PostgresScript.LOCATION
                             + " in it");
         }
         return layout;

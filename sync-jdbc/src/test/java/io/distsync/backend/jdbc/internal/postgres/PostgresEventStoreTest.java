@@ -85,7 +85,7 @@ class PostgresEventStoreTest {
         map.commit(commit -> commit.put("a", "first").put("a", "second").delete("b"));
 
         try (Connection connection = store.connect()) {
-            History history = new PostgresDialect(store.schema(), 1, Duration.ZERO, true, false)
+            History history = new PostgresDialect(store.schema(), Duration.ZERO, true, false)
                     .historyWithPayloads(connection, "texts", Version.ABSENT, 100);
 
             assertThat(((History.Changes) history).changes())

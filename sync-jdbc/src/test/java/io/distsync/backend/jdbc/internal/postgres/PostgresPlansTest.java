@@ -193,7 +193,7 @@ class PostgresPlansTest {
 
     /** A node forms a group only by chance, so a session of the test sends it. */
     private static void commitGroup(Connection session, String round) throws SQLException {
-        Dialect dialect = new PostgresDialect("public", PostgresSchema.LAYOUT, Duration.ZERO, true, false);
+        Dialect dialect = new PostgresDialect("public", Duration.ZERO, true, false);
         Dialect.Locking locking = Dialect.Locking.waitingFor(Duration.ofMinutes(1));
         List<Mutation> put = List.of(Mutation.put(round, Payload.ofInteger(1)));
         eventually()
@@ -214,7 +214,7 @@ class PostgresPlansTest {
 
     /** A single node never waits for another one, so a session of the test does. */
     private static void waitInServer(Connection session, int round) throws SQLException {
-        PlaceTable table = new PostgresDialect("public", PostgresSchema.LAYOUT, Duration.ZERO, true, false).places();
+        PlaceTable table = new PostgresDialect("public", Duration.ZERO, true, false).places();
         Duration brief = Duration.ofMillis(5);
         Selection.Range earlier = new Selection.Range("", "sum", 1, Selection.Order.DESCENDING);
         Turns.QueuedEntry entry = new Turns.QueuedEntry("map", "sum", Version.ABSENT, earlier, true, earlier);
