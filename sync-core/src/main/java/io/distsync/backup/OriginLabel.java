@@ -8,7 +8,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.version.Version;
 import java.util.List;
 
-/** The stored form of a {@link BackupOrigin}. It is a discarded first topic, so release 0.2.0 can still restore the file. */
+/** The stored form of a {@link BackupOrigin}. It is a discarded first topic, so it needs no format of its own. */
 final class OriginLabel {
 
     private static final Item.Start START =

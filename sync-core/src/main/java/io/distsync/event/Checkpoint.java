@@ -15,16 +15,15 @@ import java.util.Arrays;
 record Checkpoint(Version position, long retriedRevision, int version) {
 
     /*
-     * Release 7b9415ca reads four numbers and knows no versions. It must not continue a generation of a higher version,
-     * but it must be able to rebuild it after a rollback. Such a checkpoint therefore inverts the link, so that release
-     * reports it as gone. The last number is then negative, and also holds the version.
+     * The stored form has four numbers. The checkpoint of a version above 1 inverts the link. Its last number is negative,
+     * and also holds the version.
      */
 
     static final Checkpoint START = new Checkpoint(Version.ABSENT, 0, 1);
 
     private static final int VERSION_SHIFT = 48;
 
-    /** Stands for the absent position, at which that release would start. */
+    /** Stands for the absent position in the checkpoint of a higher version. */
     private static final Version BEFORE_FIRST = new Version(0, 1, 0);
 
     static Checkpoint parse(String text) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shared record of a projection or an event handler. Any node changes the commands, and only the owner changes the
- * report. Release 7b9415ca knows only these two components, and keeps the others as unknown properties. All transitions are in this
+ * report. A record of release 7b9415ca has only these two components. All transitions are in this
  * class, because they depend on several components.
  *
  * @param version the version that has built the active generation, or {@code null} for version 1
@@ -110,7 +110,7 @@ record ProjectionRecord(
      *
      * @param parkedRetries the number of requests to retry the parked events that have been served
      * @param outage the reason why the owner retries. If it is the {@link Progress#retryProblem} of a generation, that
-     *     generation has a failed event but has not halted. Release 7b9415ca shows it as halted
+     *     generation has a failed event but has not halted
      */
     record Report(
             Version token,

@@ -34,8 +34,7 @@ final class InstanceInventory implements ResourceKind {
     private static final String OUT_OF_SERVICE_WARNING =
             "The instance keeps running, but callers stop choosing it. It also keeps its shards, so calls that are routed to their owner fail. "
                     + "A restart of the "
-                    + "instance puts it back in service. Callers that run an earlier release of distsync choose it again after it has "
-                    + "changed its status or registered again.";
+                    + "instance puts it back in service.";
 
     private static final String IN_SERVICE_WARNING = "Callers choose the instance again whenever it is UP.";
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The entry with which an operator takes one registration out of service. It lies beside the instance's entry and has no lease,
  * so neither a write of the instance nor the loss of its lease removes it. Readers apply it to the instance.
  *
- * <p>Earlier releases decode each entry of a service as an instance. The mark therefore has the form of an instance that receives no
- * calls. For their sake, the commit that writes the mark also changes an entry that is UP to DRAINING.
+ * <p>In the stored format, the mark has the form of an instance that receives no calls. The commit that writes it also changes an
+ * entry that is UP to DRAINING.
  */
 final class OutOfServiceMark {
 

@@ -236,7 +236,7 @@ final class OverdueCommits {
         }
     }
 
-    /** A node of an earlier release or in Redis mode has trimmed the log, or the log was deleted. */
+    /** A node in Redis mode has trimmed the log, or the log was deleted. */
     private void logMissingCommit(String topic, String id) {
         lost.incrementAndGet();
         long count = missingCommits.incrementAndGet();

@@ -30,7 +30,7 @@ public enum RedisLogEvent implements DocumentedLogEvent {
     OUTBOX_COMMIT_MISSING(
             "sync.outbox.commit_missing",
             Level.WARN,
-            "an earlier release trimmed the commit from the log, or the log was deleted"),
+            "a node in Redis mode trimmed the commit from the log, or the log was deleted"),
     OUTBOX_UNREADABLE("sync.outbox.unreadable", Level.WARN, "the next sweep retries"),
     OUTBOX_OVERFLOWED("sync.outbox.overflowed", Level.WARN, "the outbox is full, so consumers of Kafka miss commits"),
     OUTBOX_ENTRY_FOREIGN("sync.outbox.entry_foreign", Level.ERROR, "another client wrote to this distsync key"),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param number the number of the last event in the state
  * @param position the position of that event
  * @param shape the shape of the state's type, or {@code null} if the writer has not checked that the bytes decode to the
- *     state. Release 7b9415ca writes no shape, and ignores it when reading
+ *     state. Release 7b9415ca writes no shape
  * @param owner the name of the writer's aggregate type, if it has one. It is stored only after a shape
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified or compared

@@ -12,7 +12,7 @@ public record StoredEvent(String stream, long number, Version position, byte[] e
     private static final byte LIVE = 'L';
     private static final byte ERASED = 'E';
 
-    /** A live event that a command has caused. Release 7b9415ca reads every tag but {@link #ERASED} as live. */
+    /** A live event that a command has caused. */
     private static final byte COMMANDED = 'C';
 
     /** The parts of an event that a redaction replaces, and the time at which they were created. */

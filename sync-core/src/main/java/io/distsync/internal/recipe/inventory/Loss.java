@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  */
 public record Loss(Instant detected, String node, String evidence, boolean acknowledged) {
 
-    /** Every release omits this topic from its backups, and ignores it in the target of a restore. */
+    /** A backup omits this topic, and a restore ignores it in the target. */
     static final String TOPIC = "sync.restore";
 
     static final String KEY = "loss";

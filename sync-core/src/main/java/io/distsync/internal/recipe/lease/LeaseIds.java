@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ids of leases. An id is a UUID of version 7 (RFC 9562), which has 74 random bits and the time of its creation. The
- * inventory therefore knows the age of an entry without a write, and without a field that an earlier release cannot decode.
+ * inventory therefore knows the age of an entry without a write, and without a further field.
  */
 public final class LeaseIds {
 

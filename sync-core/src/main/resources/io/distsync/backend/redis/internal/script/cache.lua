@@ -63,7 +63,7 @@ end
 
 -- Replaces the field of an old, settled clear with the floor, which applies to all caches. A sample bounds the work.
 local function forgetOldClear()
-  local size = redis.pcall('HLEN', floors) -- an ACL for an earlier release may lack this command and the next
+  local size = redis.pcall('HLEN', floors) -- the permissions for this command and the next are optional
   if type(size) ~= 'number' or size - 1 <= MAX_CLEARS then return end
   local sample, oldest, field = redis.pcall('HRANDFIELD', floors, SAMPLE_SIZE, 'WITHVALUES'), position, nil
   for i = 1, #sample, 2 do

@@ -5,7 +5,7 @@
 --
 -- The script also stores when it first ran on this incarnation of the server, because topic.lua starts grace periods at
 -- that time. This mark is the last member of the topics with leases: a space and the incarnation, with the time plus
--- 2^52 as its score. It is never due, so earlier releases ignore it.
+-- 2^52 as its score. It is never due.
 --
 -- KEYS     topics with leases, due topics, surplus index (trim.lua)
 -- ARGV     maximum number of topics from each index, postponement in ms, the bytes that the surplus may have

@@ -27,7 +27,7 @@ local function discard(member)
   if redis.call('ZREM', saved, member) == 0 then
     return 0
   end
-  -- An ACL for an earlier release may lack HSTRLEN.
+  -- The permission for HSTRLEN is optional.
   local length = tonumber(redis.pcall('HSTRLEN', records, member)) or #(redis.call('HGET', records, member) or '')
   local bytes = length > 0 and length + 2 * @id-bytes@ or 0
   redis.call('HDEL', records, member)
