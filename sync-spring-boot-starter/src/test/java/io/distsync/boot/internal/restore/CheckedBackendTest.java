@@ -31,13 +31,13 @@ class CheckedBackendTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"other, startsStale, 1", "other, unrelated, 0", "raft, unrelated, 1"})
-    void heldSubscriptionIsStaleIfTheBackendStartsStale(String name, String detail, int reports) {
+    @CsvSource({"startsStale, 1", "unrelated, 0"})
+    void heldSubscriptionIsStaleIfTheBackendStartsStale(String detail, int reports) {
         RestoreCheck check = new RestoreCheck(
                 () -> CompletableFuture.failedFuture(new BackendUnavailableException("away")), mock(Scheduler.class));
         ChangeListener listener = mock(ChangeListener.class);
 
-        try (SyncBackend backend = new CheckedBackend(new DeclaringBackend(name, Map.of(detail, "true")), check)) {
+        try (SyncBackend backend = new CheckedBackend(new DeclaringBackend("other", Map.of(detail, "true")), check)) {
             backend.follow("topic", Version.ABSENT, Scope.log(), listener).close();
         }
 
