@@ -32,9 +32,6 @@ public class TransactionWatch {
     /** Records a write of the calling thread that a rollback does not undo, such as one to "topic 'stock'". */
     public void onWrite(String target) {}
 
-    /** Records that such a write reaches a listener of this node before the transaction has committed. */
-    public void onWriteWithListener(String target) {}
-
     /** Records a lock that the calling thread has acquired. */
     public void onLock(String name, CompletionStage<?> released) {}
 }

@@ -175,17 +175,6 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
                         advice);
     }
 
-    final void reportInferredRemovals(long count) {
-        LogEvent.LISTENER_REMOVALS_INFERRED
-                .on(log)
-                .log(
-                        "Topic '{}': listener {} has missed the removal of {} entries, and receives a DELETE for each, even if it"
-                                + " has expired. MapChange.removalInferred() identifies these changes",
-                        topic,
-                        name,
-                        count);
-    }
-
     final SyncStatus.ListenerStatus status() {
         Delivery delivery = cursor.stepMode == StepMode.LATEST_STATE ? Delivery.LATEST : Delivery.EVERY;
         return new SyncStatus.ListenerStatus(name, delivery, cursor.lag(), delivered, failed, resets);

@@ -96,13 +96,13 @@ final class MapListenerTask<V> extends ListenerTask<V> {
         if (calls != null && calls.skipsContents()) {
             String advice = isLate
                     ? "It asks for later changes only, and receives none of these"
-                    : "It receives those whose entries are still stored";
+                    : "It receives those whose entries are still stored" + inferredRemovals();
             reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), advice);
         } else if (isLate) {
             reportMissedChanges(gap.from(), gap.to(), gap.cause());
         } else if (!isRecoveringRecipe()) {
             String consequence = cursor.view.hasSnapshots()
-                    ? "It receives the last value of each changed entry"
+                    ? "It receives the last value of each changed entry" + inferredRemovals()
                     : "It continues with the later changes";
             reportGap(gap.from(), gap.to(), gap.cause(), consequence);
         }
@@ -111,6 +111,12 @@ final class MapListenerTask<V> extends ListenerTask<V> {
         if (cursor.view.hasSnapshots() && !takesResets && !cursor.knowsAllEntries() && gapWithUnknownEntries == null) {
             gapWithUnknownEntries = gap;
         }
+    }
+
+    private String inferredRemovals() {
+        return takesSnapshots
+                ? ""
+                : ", and a DELETE with MapChange.removalInferred() for each entry that was deleted or has expired";
     }
 
     /** Returns whether the listener belongs to a recipe and handles a gap itself, so that the application misses nothing. */
@@ -171,11 +177,6 @@ final class MapListenerTask<V> extends ListenerTask<V> {
 
     private void deliverDifference(Step.Jump<V> jump) {
         List<Delta<V>> changes = jump.to().since(jump.from(), cursor.range, jump.position(), cursor.view.format);
-        long removals =
-                changes.stream().filter(change -> !change.cell().present()).count();
-        if (removals > 0) {
-            reportInferredRemovals(removals);
-        }
         if (calls == null) {
             deliverTogether(changes, Map.of());
         } else {

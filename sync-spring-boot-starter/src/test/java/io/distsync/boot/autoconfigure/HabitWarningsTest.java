@@ -2,9 +2,6 @@ package io.distsync.boot.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.DistributedSync;
-import io.distsync.SyncService;
-import io.distsync.Topic;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
@@ -23,11 +20,6 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the warnings for settings and code that look right, each beside its correct form. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -35,7 +27,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 class HabitWarningsTest {
 
     private static final String SUSPECT = "is probably not what you mean";
-    private static final String EARLY_WRITE = "came before the commit";
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -110,38 +101,5 @@ class HabitWarningsTest {
                         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("file", settings)))
                 .withUserConfiguration(Orders.class)
                 .run(context -> context.getBean(CacheManager.class).getCache("user:info"));
-    }
-
-    @Test
-    void writeBeforeTheCommitIsReportedOnlyIfItsTopicHasAListener(CapturedOutput output) {
-        TransactionTemplate transactions =
-                new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
-        try (SyncService service = SyncService.local()) {
-            DistributedSync<String> heard = service.sync(Topic.of("heard", String.class));
-            DistributedSync<String> unheard = service.sync(Topic.of("unheard", String.class));
-            heard.onChange(state -> {});
-            unheard.onChange(state -> {}).close();
-            TransactionSynchronization later = new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    heard.put("after");
-                }
-            };
-
-            heard.put("outside");
-            transactions.executeWithoutResult(
-                    status -> TransactionSynchronizationManager.registerSynchronization(later));
-            transactions.executeWithoutResult(status -> {
-                TransactionSynchronizationManager.registerSynchronization(later);
-                unheard.put("inside");
-            });
-            assertThat(output).doesNotContain(EARLY_WRITE);
-
-            transactions.executeWithoutResult(status -> heard.put("inside"));
-            transactions.executeWithoutResult(status -> heard.put("again"));
-            assertThat(output.getAll())
-                    .containsOnlyOnce(EARLY_WRITE)
-                    .contains("topic 'heard'", "@TransactionalEventListener");
-        }
     }
 }

@@ -14,15 +14,10 @@ import org.springframework.boot.SpringBootVersion;
 @FullBuildTest
 class StarterLinkageTest {
 
-    /** Has a condition on the class that it needs. */
-    private static final String CONDITIONAL = "io/distsync/boot/autoconfigure/RetryCheck: .*MethodRetryEvent.*";
-
     @ParameterizedTest
     @ValueSource(strings = {"sync-core", "sync-raft", "sync-spring-boot-starter", "sync-test-kit"})
     void everyReferenceResolves(String module) {
-        assertThat(Linkage.problemsOf(module))
-                .filteredOn(problem -> !problem.matches(CONDITIONAL))
-                .isEmpty();
+        assertThat(Linkage.problemsOf(module)).isEmpty();
     }
 
     @Test

@@ -66,13 +66,6 @@ public final class CallerTransaction {
         }
 
         @Override
-        public void onWriteWithListener(String target) {
-            if (isWriting()) {
-                WatchedTransaction.current().addWriteWithListener(target);
-            }
-        }
-
-        @Override
         public void onLock(String name, CompletionStage<?> released) {
             if (isWriting()) {
                 WatchedTransaction.current().addLock(name, released);

@@ -29,7 +29,6 @@ final class WatchedTransaction implements TransactionSynchronization {
     private final IdentityHashMap<Object, Long> writesAtSavepoint = new IdentityHashMap<>(1);
     private volatile @Nullable String releasedLock;
     private String lastWritten = "";
-    private @Nullable String writtenWithListener;
     private long writes;
 
     private WatchedTransaction() {}
@@ -58,10 +57,6 @@ final class WatchedTransaction implements TransactionSynchronization {
     void addWrite(String target) {
         lastWritten = target;
         writes++;
-    }
-
-    void addWriteWithListener(String target) {
-        writtenWithListener = target;
     }
 
     void addLock(String name, CompletionStage<?> released) {
@@ -111,16 +106,6 @@ final class WatchedTransaction implements TransactionSynchronization {
 
     @Override
     public void afterCommit() {
-        if (writtenWithListener != null && isFirst(LogEvent.WRITE_BEFORE_COMMIT, writtenWithListener)) {
-            LogEvent.WRITE_BEFORE_COMMIT
-                    .on(log)
-                    .log(
-                            "A write to {} in {} came before the commit, so a rollback cannot undo it, and a listener that"
-                                    + " queries the database can read outdated rows. Write in a"
-                                    + " @TransactionalEventListener method, or through SyncTransactions.current() in PostgreSQL mode",
-                            writtenWithListener,
-                            describe());
-        }
         String lock = releasedLock;
         if (lock != null && isFirst(LogEvent.LOCK_RELEASED_EARLY, lock)) {
             LogEvent.LOCK_RELEASED_EARLY
