@@ -93,7 +93,12 @@ public final class DerivedRedisClient implements AutoCloseable {
     /** Creates a client for the connection factory whose bean name is the value of a property. */
     static DerivedRedisClient ofBean(String property, String name, BeanFactory beans) {
         LettuceConnectionFactory factory = FactoryChoice.find(property, name, beans);
-        FactoryChoice.checkAddress(property, factory);
+        if (FactoryChoice.hasStaticMaster(factory)) {
+            throw new InvalidSyncPropertyException(
+                    property,
+                    name,
+                    "must name a factory for one server, sentinels or a cluster, not for a static master and its replicas");
+        }
         return of(factory);
     }
 

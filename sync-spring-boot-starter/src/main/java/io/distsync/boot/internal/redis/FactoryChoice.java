@@ -1,7 +1,6 @@
 package io.distsync.boot.internal.redis;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.internal.log.LogEvent;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,7 +14,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** Finds the connection factory that a property names, and asks for a choice if a factory reveals no address. */
+/** Finds the connection factory that a property names, and reads the settings that a factory has no getter for. */
 final class FactoryChoice {
 
     static final String PROPERTY = "sync.redis.connection-factory";
@@ -38,10 +37,8 @@ final class FactoryChoice {
     }
 
     /** No getter tells a factory with a static master from one for localhost. */
-    static void checkAddress(String property, LettuceConnectionFactory factory) {
-        if (configurationOf(factory) instanceof RedisConfiguration.StaticMasterReplicaConfiguration) {
-            reportDefaultAddress(property, factory, "a static master/replica configuration");
-        }
+    static boolean hasStaticMaster(LettuceConnectionFactory factory) {
+        return configurationOf(factory) instanceof RedisConfiguration.StaticMasterReplicaConfiguration;
     }
 
     /** No getter returns the user of a factory that was created from a plain {@link RedisConfiguration}. */
@@ -60,18 +57,5 @@ final class FactoryChoice {
             log.debug("Cannot inspect the connection factory", e);
             return null;
         }
-    }
-
-    static void reportDefaultAddress(String property, LettuceConnectionFactory used, String source) {
-        LogEvent.REDIS_DEFAULT_ADDRESS
-                .on(log)
-                .log(
-                        "distsync uses Redis at the default address {}:{}, because it cannot take an address from {}. Set {}"
-                                + " to the name of a LettuceConnectionFactory bean for one server, sentinels or a cluster."
-                                + " Stored data does not move to another server",
-                        used.getHostName(),
-                        used.getPort(),
-                        source,
-                        property);
     }
 }

@@ -47,12 +47,12 @@ public class RedisClientConfiguration {
         if (factory == null) {
             factory = fromProperties(mode, details, environment, beans);
         }
-        if (chosen.isEmpty()
-                && isUnset(factory)
-                && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null)) {
+        if (FactoryChoice.hasStaticMaster(factory)
+                || (chosen.isEmpty()
+                        && isUnset(factory)
+                        && (hasMasterReplica(details) || masterReplica.getIfAvailable() != null))) {
             throw RedisConnectionFailures.masterReplica(mode);
         }
-        FactoryChoice.checkAddress(FactoryChoice.PROPERTY, factory);
         String bundle = environment.getProperty("spring.data.redis.ssl.bundle", "");
         SslBundles bundles = sslBundles.getIfUnique();
         DerivedRedisClient client = bundles == null || !bundles.getBundleNames().contains(bundle)
@@ -113,8 +113,7 @@ public class RedisClientConfiguration {
                         known, beans.getBeanProvider(DataRedisProperties.class).getIfUnique(DataRedisProperties::new))
                 .toFactory();
         if (lacksAddress && inheritsOwnFactory(beans) && factory.getHostName().equals(UNSET.getHostName())) {
-            FactoryChoice.reportDefaultAddress(
-                    FactoryChoice.PROPERTY, factory, "the connection factory of a parent context");
+            throw RedisConnectionFailures.noAddress(mode, namesOf(RedisConnectionFactory.class, beans));
         }
         return factory;
     }

@@ -9,7 +9,8 @@ final class RedisConnectionFailures {
     private static final String REDIS_BUILDER_EXAMPLE = "RedisSyncBackend.builder(RedisURI.create(\"redis://host\"))";
     private static final String TOPOLOGY_ACTION =
             "Point the connection factory to a single server (spring.data.redis.host or .url), to "
-                    + "sentinels (.sentinel.*) or to a cluster (.cluster.*); or, to keep the factory unchanged, ";
+                    + "sentinels (.sentinel.*) or to a cluster (.cluster.*); or, to keep the factory unchanged, name another"
+                    + " one in sync.redis.connection-factory, or ";
 
     private RedisConnectionFailures() {}
 

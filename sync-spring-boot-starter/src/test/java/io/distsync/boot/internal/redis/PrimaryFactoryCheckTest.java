@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.Banner;
@@ -200,33 +202,36 @@ class PrimaryFactoryCheckTest {
     }
 
     @Test
-    void defaultAddressInPlaceOfAStaticMasterIsReported(CapturedOutput output) {
+    void defaultAddressOfSpringBootIsValid() {
         clientOnly.run(context -> assertThat(context).hasNotFailed());
         clientOnly
                 .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory())
                 .run(context -> assertThat(context).hasNotFailed());
-        assertThat(output).doesNotContain("default address");
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "fixed"})
+    void staticMasterFailsTheStartInsteadOfLeadingToTheDefaultAddress(String chosen) {
         clientOnly
+                .withPropertyValues(PROPERTY + "=" + chosen)
                 .withBean(
+                        "fixed",
                         LettuceConnectionFactory.class,
                         () -> new LettuceConnectionFactory(
                                 new RedisStaticMasterReplicaConfiguration("127.0.0.1", main.port())))
-                .run(context -> assertThat(
-                                context.getBean(DerivedRedisClient.class).address())
-                        .startsWith("localhost:6379"));
-        assertThat(output).containsOnlyOnce("default address localhost:6379").contains(PROPERTY);
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("static master"));
     }
 
     @Test
-    void defaultAddressInPlaceOfTheFactoryOfAParentIsReported(CapturedOutput output) {
+    void unreadableFactoryOfAParentFailsTheStartInsteadOfLeadingToTheDefaultAddress() {
         new ApplicationContextRunner()
-                .withBean(JedisConnectionFactory.class, () -> jedis(main, 0))
+                .withBean("inherited", JedisConnectionFactory.class, () -> jedis(main, 0))
                 .run(parent -> clientOnly
                         .withParent(parent.getSourceApplicationContext())
-                        .run(context -> assertThat(context).hasNotFailed()));
-
-        assertThat(output).containsOnlyOnce("default address localhost:6379");
+                        .run(context -> assertThat(context)
+                                .getFailure()
+                                .rootCause()
+                                .hasMessageContainingAll("names no server", "inherited")));
     }
 
     private List<String> run(Map<String, RedisConnectionFactory> factories, String... properties) {
