@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.ResolvableType;
@@ -21,7 +22,6 @@ import org.springframework.http.codec.json.JacksonJsonEncoder;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.http.server.reactive.ServerHttpResponseDecorator;
-import org.springframework.util.CollectionUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
@@ -44,8 +44,8 @@ final class ReactiveJson extends ValueJson<HttpMessageWriter<?>> {
     private final Call call;
     private final ContextView context;
 
-    ReactiveJson(List<HttpMessageWriter<?>> writers, Call call, ContextView context, JsonChoice choice) {
-        super(writers, call.elementType().getGeneric(), choice);
+    ReactiveJson(List<HttpMessageWriter<?>> writers, Call call, ContextView context, Supplier<JsonMapper> mapper) {
+        super(writers, call.elementType().getGeneric(), mapper);
         this.call = call;
         this.context = context;
     }
@@ -64,15 +64,6 @@ final class ReactiveJson extends ValueJson<HttpMessageWriter<?>> {
     @Override
     HttpMessageWriter<?> writerOn(JsonMapper mapper) {
         return new EncoderHttpMessageWriter<>(new JacksonJsonEncoder(mapper));
-    }
-
-    @Override
-    boolean isWriterOn(JsonMapper mapper, HttpMessageWriter<?> writer, Class<?> valueClass) {
-        return writer.getClass() == EncoderHttpMessageWriter.class
-                && ((EncoderHttpMessageWriter<?>) writer).getEncoder() instanceof JacksonJsonEncoder jackson
-                && jackson.getClass() == JacksonJsonEncoder.class
-                && jackson.getMapper().equals(mapper)
-                && CollectionUtils.isEmpty(jackson.getMappersForType(valueClass));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.distsync.boot.web;
 
+import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,12 +40,12 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
 
     private final OpenStreams streams;
     private final Supplier<List<HttpMessageWriter<?>>> writers;
-    private final JsonChoice json;
+    private final Supplier<JsonMapper> mapper;
 
-    ReactiveStreams(OpenStreams streams, Supplier<List<HttpMessageWriter<?>>> writers, JsonChoice json) {
+    ReactiveStreams(OpenStreams streams, Supplier<List<HttpMessageWriter<?>>> writers, Supplier<JsonMapper> mapper) {
         this.streams = streams;
         this.writers = writers;
-        this.json = json;
+        this.mapper = mapper;
     }
 
     @Override
@@ -115,7 +116,7 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
         return streams.open(
                 source,
                 request == null ? null : request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID),
-                new ReactiveJson(writers.get(), call, context, json),
+                new ReactiveJson(writers.get(), call, context, mapper),
                 ReactiveLogouts.loginsOf(context));
     }
 

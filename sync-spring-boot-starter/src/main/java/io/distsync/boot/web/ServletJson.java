@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.MethodParameter;
@@ -42,8 +43,12 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
     private final ServletServerHttpRequest request;
     private final ServletServerHttpResponse response;
 
-    ServletJson(MethodParameter returned, HttpServletRequest request, HttpServletResponse response, JsonChoice choice) {
-        super(convertersOf(request), valueTypeOf(returned), choice);
+    ServletJson(
+            MethodParameter returned,
+            HttpServletRequest request,
+            HttpServletResponse response,
+            Supplier<JsonMapper> mapper) {
+        super(convertersOf(request), valueTypeOf(returned), mapper);
         this.returned = returned;
         this.request = new ServletServerHttpRequest(request);
         this.response = new ServletServerHttpResponse(response);
@@ -88,14 +93,6 @@ final class ServletJson extends ValueJson<HttpMessageConverter<?>> {
     @Override
     HttpMessageConverter<?> writerOn(JsonMapper mapper) {
         return new JacksonJsonHttpMessageConverter(mapper);
-    }
-
-    @Override
-    boolean isWriterOn(JsonMapper mapper, HttpMessageConverter<?> converter, Class<?> valueClass) {
-        return converter instanceof JacksonJsonHttpMessageConverter jackson
-                && jackson.getClass() == JacksonJsonHttpMessageConverter.class
-                && jackson.getMapper().equals(mapper)
-                && jackson.getMappersForType(valueClass).isEmpty();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.distsync.boot.web;
 
+import tools.jackson.databind.json.JsonMapper;
+import java.util.function.Supplier;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -27,11 +29,11 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturnValueHandler {
 
     private final OpenStreams streams;
-    private final JsonChoice json;
+    private final Supplier<JsonMapper> mapper;
 
-    ServletStreams(OpenStreams streams, JsonChoice json) {
+    ServletStreams(OpenStreams streams, Supplier<JsonMapper> mapper) {
         this.streams = streams;
-        this.json = json;
+        this.mapper = mapper;
     }
 
     @Override
@@ -75,7 +77,7 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
         OpenStreams.Stream stream = streams.open(
                 source,
                 request.getHeader(OpenStreams.LAST_EVENT_ID),
-                new ServletJson(type, request, response, json),
+                new ServletJson(type, request, response, mapper),
                 ServletLogouts.loginsOf(request));
         try {
             ShallowEtagHeaderFilter.disableContentCaching(request);

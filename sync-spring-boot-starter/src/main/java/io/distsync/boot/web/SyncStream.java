@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The browser receives the current contents, and then one message for each commit. After a lost connection it resumes on any
  * node. If the log cannot continue its last event, it receives new contents that replace the old. The application's
- * {@code JsonMapper} writes the values with the method's {@code @JsonView}, unless {@code sync.streams.use-converters} selects its
- * converters. A logout on this node ends the stream.
+ * converters or codecs write the values, with the method's {@code @JsonView}. A logout on this node ends the stream.
  *
  * <p>A stream is an immutable description that holds no resources, so it can serve any number of requests. Its functions run on the
  * service's threads, without the request and its security context. They should capture the user in the controller, and return the

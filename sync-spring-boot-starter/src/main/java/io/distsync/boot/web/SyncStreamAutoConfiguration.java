@@ -2,6 +2,7 @@ package io.distsync.boot.web;
 
 import io.distsync.time.Scheduler;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,9 +35,8 @@ public final class SyncStreamAutoConfiguration {
         return new OpenStreams(properties.keepAlive(), properties.maxAge(), Scheduler.threaded("distsync-streams"));
     }
 
-    private static JsonChoice json(SyncStreamProperties properties, ObjectProvider<JsonMapper> mappers) {
-        return new JsonChoice(
-                properties.useConverters(), SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared)));
+    private static Supplier<JsonMapper> mapper(ObjectProvider<JsonMapper> mappers) {
+        return SingletonSupplier.of(() -> mappers.getIfAvailable(JsonMapper::shared));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -56,9 +56,8 @@ public final class SyncStreamAutoConfiguration {
     static class ServletConfiguration {
 
         @Bean
-        ServletStreams syncServletStreams(
-                OpenStreams streams, ObjectProvider<JsonMapper> mappers, SyncStreamProperties properties) {
-            return new ServletStreams(streams, json(properties, mappers));
+        ServletStreams syncServletStreams(OpenStreams streams, ObjectProvider<JsonMapper> mappers) {
+            return new ServletStreams(streams, mapper(mappers));
         }
 
         @Bean
@@ -94,9 +93,7 @@ public final class SyncStreamAutoConfiguration {
         /** A {@code CodecCustomizer} would also reach clients, and would miss an application with {@code @EnableWebFlux}. */
         @Bean
         static BeanPostProcessor syncReactiveStreams(
-                ObjectProvider<OpenStreams> streams,
-                ObjectProvider<JsonMapper> mappers,
-                ObjectProvider<SyncStreamProperties> properties) {
+                ObjectProvider<OpenStreams> streams, ObjectProvider<JsonMapper> mappers) {
             return new BeanPostProcessor() {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
@@ -105,7 +102,7 @@ public final class SyncStreamAutoConfiguration {
                                 .register(new ReactiveStreams(
                                         streams.getObject(),
                                         SingletonSupplier.of(codecs::getWriters),
-                                        json(properties.getObject(), mappers)));
+                                        mapper(mappers)));
                     }
                     return bean;
                 }

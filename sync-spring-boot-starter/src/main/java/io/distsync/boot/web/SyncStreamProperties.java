@@ -11,14 +11,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param keepAlive Interval of the keep-alives, which must be shorter than the idle timeout of each proxy. From 50ms to 1h.
  * @param maxAge Time after which a stream ends, so that its browser reconnects through the security rules. From 1s to 30d. Unlimited by default.
- * @param useConverters Whether the application's message converters or codecs write the values. Otherwise, its JsonMapper bean does. If not set, the
- *     bean writes them, and the node warns if a custom converter would write other JSON.
  */
 @ConfigurationProperties("sync.streams")
 public record SyncStreamProperties(
         @DefaultValue("15s") Duration keepAlive,
-        @Nullable Duration maxAge,
-        @Nullable Boolean useConverters) {
+        @Nullable Duration maxAge) {
 
     /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
     public SyncStreamProperties {

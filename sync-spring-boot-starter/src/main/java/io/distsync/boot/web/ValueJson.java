@@ -16,8 +16,8 @@ import org.springframework.http.MediaType;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes the values of one stream. For each class of values, it finds the converter or codec of the controller's plain response, and
- * applies the {@link JsonChoice}. Not thread-safe.
+ * Writes the values of one stream. For each class of values, it finds the converter or codec of the controller's plain response.
+ * The application's mapper writes the values whose plain response is not JSON. Not thread-safe.
  *
  * @param <W> the type of the converters or codecs
  */
@@ -25,14 +25,14 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
 
     private final List<W> writers;
     private final ResolvableType declared;
-    private final JsonChoice choice;
+    private final Supplier<JsonMapper> mapper;
     private final Map<Class<?>, Function<Object, byte[]>> selected = new HashMap<>(2);
 
     /** @param declared the declared type of the values */
-    ValueJson(List<W> writers, ResolvableType declared, JsonChoice choice) {
+    ValueJson(List<W> writers, ResolvableType declared, Supplier<JsonMapper> mapper) {
         this.writers = writers;
         this.declared = declared;
-        this.choice = choice;
+        this.mapper = mapper;
     }
 
     abstract boolean canWrite(W writer, ResolvableType type, Class<?> valueClass, MediaType mediaType);
@@ -43,9 +43,6 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
 
     abstract W writerOn(JsonMapper mapper);
 
-    /** Returns whether a writer is known to give the JSON of {@link #writerOn} for a class. */
-    abstract boolean isWriterOn(JsonMapper mapper, W writer, Class<?> valueClass);
-
     @Override
     public final byte[] apply(Object value) {
         return selected.computeIfAbsent(value.getClass(), this::select).apply(value);
@@ -54,22 +51,16 @@ abstract class ValueJson<W> implements Function<Object, byte[]> {
     private Function<Object, byte[]> select(Class<?> valueClass) {
         ResolvableType actual = ResolvableType.forClass(valueClass);
         ResolvableType type = declared.toClass() == Object.class ? actual : declared;
-        // The declared type would add type ids to the elements of a collection, which existing pages do not expect.
-        Supplier<Function<Object, byte[]>> byMapper =
-                () -> bind(writerOn(choice.mapper()), actual, MediaType.APPLICATION_JSON);
         if (!CharSequence.class.isAssignableFrom(valueClass) && valueClass != byte[].class) {
             for (MediaType mediaType : jsonTypes(valueClass)) {
                 for (W writer : writers) {
                     if (canWrite(writer, type, valueClass, mediaType)) {
-                        return choice.choose(
-                                byMapper,
-                                () -> bind(writer, type, mediaType),
-                                !isWriterOn(choice.mapper(), writer, valueClass));
+                        return bind(writer, type, mediaType);
                     }
                 }
             }
         }
-        return byMapper.get();
+        return bind(writerOn(mapper.get()), actual, MediaType.APPLICATION_JSON);
     }
 
     /** A class may have a mapper only for a type such as {@code application/hal+json}. */

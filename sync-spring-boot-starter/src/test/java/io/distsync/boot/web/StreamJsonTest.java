@@ -1,5 +1,6 @@
 package io.distsync.boot.web;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -18,17 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
@@ -47,14 +44,11 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Compares the values of streams with the plain responses of the same controller. */
 @ServerTest
-@ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings("removal") // Applications still use Spring's support for Jackson 2.
 class StreamJsonTest {
 
     private static final List<String> FORMS =
             List.of("whole", "view", "entity", "later", "generic", "inherited", "untyped", "subclass");
-    private static final String CONVERTERS = "sync.streams.use-converters=";
-    private static final String WARNING = "other JSON than a plain response";
     private static final Employee ZOE = new Employee("Zoë", 90_000);
     private static final List<Asset> ASSETS = List.of(new Desk(3));
     private static final JsonMapper DISCREET =
@@ -64,66 +58,30 @@ class StreamJsonTest {
     @ValueSource(strings = {"default", "own mapper", "vendor type", "prefix", "Jackson 2", "Gson in Latin-1"})
     @DisplayName("F65: a value has the JSON of a plain response in Spring MVC")
     void valuesEqualThePlainResponsesOfMvc(String setup) throws IOException {
-        compare(mvc(setup).properties(CONVERTERS + true).run());
+        compare(mvc(setup).run());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void optionalEqualsItsPlainResponse(boolean useConverters) throws IOException {
-        try (var context = mvc("default").properties(CONVERTERS + useConverters).run();
+    @Test
+    void optionalEqualsItsPlainResponse() throws IOException {
+        try (var context = mvc("default").run();
                 Visitor visitor = new Visitor(context)) {
             assertThat(visitor.follow("/stream/optional").tab().values())
                     .containsEntry("key", visitor.get("/plain/optional").body());
         }
     }
 
-    @Test
-    void converterOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
-        compareWithoutTheSetting(assertWritesOnce(mvc("default").run()));
-
-        assertThat(output).doesNotContain(WARNING);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"own mapper", "Jackson 2"})
-    @DisplayName(
-            "F65: without the setting, a page keeps the JSON of the mapper bean, and the node reports a difference")
-    void differentConverterIsReported(String setup, CapturedOutput output) throws IOException {
-        assertJsonOfTheMapperBean(mvc(setup).run());
-
-        assertWarnedOnce(output);
-    }
-
-    @Test
-    void differenceInALaterValueIsReported(CapturedOutput output) throws IOException {
-        try (var context = mvc("own mapper").run();
-                Visitor visitor = new Visitor(context)) {
-            context.getBean(StreamedStaff.class).map.put("second", "hired");
-
-            assertThat(visitor.follow("/stream/team").tab().values())
-                    .containsEntry("key", "{\"members\":[]}")
-                    .hasSize(2);
-        }
-        assertThat(output).containsOnlyOnce(WARNING + " for " + Team.class.getName());
-    }
-
-    @Test
-    void choiceOfTheMapperBeanEndsTheWarning(CapturedOutput output) throws IOException {
-        assertJsonOfTheMapperBean(
-                mvc("Jackson 2").properties(CONVERTERS + false).run());
-
-        assertThat(output).doesNotContain(WARNING);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"Jackson 2", "Gson in Latin-1"})
-    void converterThatCannotWriteAValueIsReportedAndItsStreamContinues(String setup, CapturedOutput output)
-            throws IOException {
+    void valueThatTheConverterCannotWriteFailsTheStream(String setup) throws IOException {
         try (var context = mvc(setup).run();
                 Visitor visitor = new Visitor(context)) {
-            assertThat(visitor.follow("/stream/blank").tab().values()).containsEntry("key", "{\"field\":{}}");
+            Tab tab = new Tab();
+
+            var unused = visitor.connect("/stream/blank", tab);
+
+            eventually().untilAsserted(() -> assertThat(tab.statuses()).contains("FAILED"));
+            assertThat(tab.values()).isEmpty();
         }
-        assertThat(output).containsOnlyOnce(WARNING + " for " + Form.class.getName() + " (its converter fails with");
     }
 
     private static SpringApplicationBuilder mvc(String setup) {
@@ -164,23 +122,7 @@ class StreamJsonTest {
     @ValueSource(strings = {"default", "own mapper", "Jackson 2"})
     @DisplayName("F65: a value has the JSON of a plain response in WebFlux")
     void valuesEqualThePlainResponsesOfWebFlux(String setup) throws IOException {
-        compare(WebFluxApplications.run(webFlux(setup).properties(CONVERTERS + true)));
-    }
-
-    @Test
-    @FullBuildTest
-    void codecOfSpringBootNeedsNoSetting(CapturedOutput output) throws IOException {
-        compareWithoutTheSetting(assertWritesOnce(WebFluxApplications.run(webFlux("default"))));
-
-        assertThat(output).doesNotContain(WARNING);
-    }
-
-    @Test
-    @FullBuildTest
-    void differentCodecIsReported(CapturedOutput output) throws IOException {
-        assertJsonOfTheMapperBean(WebFluxApplications.run(webFlux("own mapper")));
-
-        assertWarnedOnce(output);
+        compare(WebFluxApplications.run(webFlux(setup)));
     }
 
     private static SpringApplicationBuilder webFlux(String setup) {
@@ -205,25 +147,13 @@ class StreamJsonTest {
                 .initializers(context -> context.getBeanFactory().registerSingleton("setup", setup));
     }
 
-    /** The mapper does not know the declared type of a collection, and so omits the type ids of the elements. */
-    private static void compareWithoutTheSetting(ConfigurableApplicationContext context) throws IOException {
-        String assets = context.getBean(JsonMapper.class).writeValueAsString(ASSETS);
-        compare(context, Map.of("generic", assets, "inherited", assets));
-    }
-
     private static void compare(ConfigurableApplicationContext context) throws IOException {
-        compare(context, Map.of());
-    }
-
-    private static void compare(ConfigurableApplicationContext context, Map<String, String> differences)
-            throws IOException {
         try (context;
                 Visitor visitor = new Visitor(context)) {
             Map<String, String> plain = new TreeMap<>(Map.of("text", "\"a\"\n", "bytes", "AQI="));
             for (String form : FORMS) {
                 plain.put(form, visitor.get("/plain/" + form).body().replace(")]}', ", ""));
             }
-            plain.putAll(differences);
             Map<String, String> streamed = new TreeMap<>();
             plain.keySet()
                     .forEach(form -> streamed.put(
@@ -232,33 +162,6 @@ class StreamJsonTest {
 
             assertThat(streamed).isEqualTo(plain);
         }
-    }
-
-    private static void assertJsonOfTheMapperBean(ConfigurableApplicationContext context) throws IOException {
-        try (context;
-                Visitor visitor = new Visitor(context)) {
-            assertThat(visitor.get("/plain/whole").body()).contains("firstName");
-            assertThat(visitor.follow("/stream/whole").tab().values())
-                    .containsEntry("key", "{\"first_name\":\"Zoë\",\"salary\":90000}");
-            assertThat(visitor.follow("/stream/view").tab().values()).containsEntry("key", "{\"first_name\":\"Zoë\"}");
-        }
-    }
-
-    private static ConfigurableApplicationContext assertWritesOnce(ConfigurableApplicationContext context)
-            throws IOException {
-        try (Visitor visitor = new Visitor(context)) {
-            assertThat(visitor.follow("/stream/counted").tab().values()).containsKey("key");
-        }
-        assertThat(context.getBean(StreamedStaff.class).counted.writes).hasValue(1);
-        return context;
-    }
-
-    private static void assertWarnedOnce(CapturedOutput output) {
-        assertThat(output.getAll().lines().filter(line -> line.contains(WARNING)))
-                .singleElement()
-                .asString()
-                .contains(Employee.class.getName(), CONVERTERS + true)
-                .doesNotContain("Zoë");
     }
 
     interface Public {}
@@ -283,17 +186,6 @@ class StreamJsonTest {
     }
 
     record Form(Blank field) {}
-
-    static class Counted {
-
-        private final AtomicInteger writes = new AtomicInteger();
-
-        public int getWrites() {
-            return writes.incrementAndGet();
-        }
-    }
-
-    record Team(List<Employee> members) {}
 
     abstract static class PlainBase<T> {
 
@@ -375,7 +267,6 @@ class StreamJsonTest {
     static class StreamedStaff extends StreamedBase<List<Asset>> {
 
         private final SyncMap<String> map;
-        private final Counted counted = new Counted();
 
         StreamedStaff(SyncService service) {
             map = service.map(Topic.of("staff", String.class));
@@ -433,16 +324,6 @@ class StreamJsonTest {
         @GetMapping("/subclass")
         SyncStream<Asset> subclass() {
             return streamOf(new Desk(3));
-        }
-
-        @GetMapping("/team")
-        SyncStream<Team> team() {
-            return SyncStream.of(map).map(stored -> new Team(stored.isEmpty() ? List.of() : List.of(ZOE)));
-        }
-
-        @GetMapping("/counted")
-        SyncStream<Counted> counted() {
-            return streamOf(counted);
         }
 
         @GetMapping("/blank")
