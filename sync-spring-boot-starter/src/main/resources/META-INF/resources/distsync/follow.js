@@ -83,11 +83,12 @@ function follow(url, listener, options, contents, apply) {
     report(status, { error });
   }
 
-  async function connect() {
+  /** The page keeps the status of a stream that has reached its maximum age, until the next stream reports one. */
+  async function connect(/** @type {EventParser | undefined} */ expired = undefined) {
     disconnect();
     connection = new AbortController();
     const { signal } = connection;
-    expectKeepAlive(DEFAULT_KEEP_ALIVE);
+    expectKeepAlive(expired?.keepAlive ?? DEFAULT_KEEP_ALIVE);
     try {
       const response = await request(signal);
       signal.throwIfAborted();
@@ -96,7 +97,7 @@ function follow(url, listener, options, contents, apply) {
         stop();
         report('DENIED', { error: new Error(`${url} answered with ${response.status || 'a redirect'}`) });
       } else if (response.ok && response.body && type?.startsWith('text/event-stream')) {
-        await receive(response.body, signal);
+        await receive(response.body, new EventParser(expired?.status), signal);
       } else {
         throw new Error(`${url} answered with ${response.status} and the content type ${type}`);
       }
@@ -118,9 +119,13 @@ function follow(url, listener, options, contents, apply) {
     return fetch(url, { headers: all, credentials, signal, cache: 'no-store', redirect: 'manual' });
   }
 
-  async function receive(/** @type {ReadableStream} */ body, /** @type {AbortSignal} */ signal) {
+  /**
+   * @param {ReadableStream} body
+   * @param {EventParser} parser
+   * @param {AbortSignal} signal
+   */
+  async function receive(body, parser, signal) {
     const reader = body.pipeThrough(new TextDecoderStream()).getReader();
-    const parser = new EventParser();
     let backlog = null; // The commits that have arrived since the page fell behind.
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       for (const { event, data, id } of parser.parse(chunk.value)) {
@@ -146,7 +151,8 @@ function follow(url, listener, options, contents, apply) {
       report(parser.status);
     }
     signal.throwIfAborted();
-    retry(failures === 0 ? 'RESYNCING' : 'OFFLINE'); // A healthy stream ends at a shutdown or its maximum age.
+    if (parser.hasExpired) connect(parser);
+    else retry(failures === 0 ? 'RESYNCING' : 'OFFLINE'); // A healthy stream ends at a shutdown or a logout.
   }
 
   function accept(/** @type {string} */ json) {
@@ -197,13 +203,18 @@ function follow(url, listener, options, contents, apply) {
 class EventParser {
   keepAlive = DEFAULT_KEEP_ALIVE;
   isInEvent = false;
+  hasExpired = false;
   /** @type {{ event?: string, data: string, id?: string }} */
   #fields = { data: '' };
   #partialLine = '';
-  #nodeStatus = 'RESYNCING';
+  #nodeStatus;
   #eventStart = 0;
   #fastestTransit = Infinity;
   #lag = 0;
+
+  constructor(status = 'RESYNCING') {
+    this.#nodeStatus = status;
+  }
 
   get isLate() {
     return this.#lag > MAX_LAG || (this.isInEvent && performance.now() - this.#eventStart > MAX_LAG);
@@ -233,6 +244,7 @@ class EventParser {
     if (name === 'data') this.#fields.data += value;
     else if (name === 'event' || name === 'id') this.#fields[name] = value;
     else if (name === ':keep-alive') this.keepAlive = Number(value);
+    else if (name === ':expired') this.hasExpired = true;
     else if (name === ':time') this.#measureLag(Number(value));
   }
 

@@ -115,14 +115,18 @@ class FollowScriptTest {
     @BeforeAll
     void start() throws IOException {
         browser = Browser.open();
-        node = SpringApplication.run(
+        node = run(port, "--sync.streams.keep-alive=500ms");
+        notes = node.getBean(SyncService.class).map(TOPIC);
+    }
+
+    private static ConfigurableApplicationContext run(int port, String setting) {
+        return SpringApplication.run(
                 NotesApplication.class,
                 "--spring.config.name=none",
                 "--spring.main.banner-mode=off",
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
-                "--sync.streams.keep-alive=500ms");
-        notes = node.getBean(SyncService.class).map(TOPIC);
+                setting);
     }
 
     @BeforeEach
@@ -152,6 +156,25 @@ class FollowScriptTest {
     void pageOfTheManualShowsTheState() {
         browser.visit("http://127.0.0.1:" + port + "/example");
         browser.awaitTrue("document.title === '1 CURRENT'");
+    }
+
+    @Test
+    void maximumAgeShowsNoInterruption() {
+        int agingPort = Ports.free();
+        try (ConfigurableApplicationContext aging = run(agingPort, "--sync.streams.max-age=1s")) {
+            browser.visit("http://127.0.0.1:" + agingPort);
+            browser.script(RECORDER
+                    + "window.requests = 0; followMap('notes', record, { headers: () => ({ n: ++requests }) })");
+            browser.awaitTrue("last.status === 'CURRENT'");
+            browser.script("calls.length = 0");
+
+            browser.awaitTrue("requests > 3");
+            aging.getBean(SyncService.class).map(TOPIC).put("b", "2");
+
+            browser.awaitTrue("last.contents.has('b')");
+            assertThat(browser.script("return calls.map(call => call.status + ' ' + call.message?.reset)"))
+                    .isEqualTo(List.of("CURRENT false"));
+        }
     }
 
     @Test

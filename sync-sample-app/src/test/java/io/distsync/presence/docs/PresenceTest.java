@@ -135,7 +135,7 @@ class PresenceTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void userReceivesOnlyTheStatesOfOwnOrders(CapturedOutput output) throws Exception {
+    void userReceivesOnlyTheStatesOfOwnOrders() throws Exception {
         Authentication ada = UsernamePasswordAuthenticationToken.authenticated("ada", null, List.of());
         SyncMap<Order> orders = cluster.node.getBean(SyncService.class).map(Topic.of("orders", Order.class));
         orders.put("ada/order-1", new Order("shipped", 17));
@@ -156,6 +156,5 @@ class PresenceTest {
                 .untilAsserted(() -> assertThat(response.getContentAsString())
                         .contains("order-1", "\"value\":\"shipped\"", "CURRENT")
                         .doesNotContain("order-2", "order-3", "margin"));
-        assertThat(output).doesNotContain("sync.streams.max-age");
     }
 }

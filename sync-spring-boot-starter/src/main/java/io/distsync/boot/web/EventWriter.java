@@ -140,6 +140,11 @@ final class EventWriter {
         time(0);
     }
 
+    /** Announces the end of a healthy stream. */
+    void expired() {
+        write(":expired=true\n\n");
+    }
+
     void keepAlive(long millis) {
         time(millis);
         write(inMessage ? ":\n" : ":\n\n");

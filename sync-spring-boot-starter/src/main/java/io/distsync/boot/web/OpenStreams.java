@@ -1,6 +1,7 @@
 package io.distsync.boot.web;
 
 import io.distsync.boot.web.Logins.Login;
+import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.read.ViewReader;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.util.StringUtils;
 
 /**
  * The open streams of an application. They end in the first phase of the shutdown, because the web server would wait for them in a
@@ -40,8 +40,11 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     /** One faulty value fails the streams of all browsers, again and again. */
     private static final Duration QUIET_AFTER_FAILURE = Duration.ofSeconds(10);
 
+    /** Exceeds the pause before an {@code EventSource} reconnects. */
+    private static final Duration TIME_TO_RECONNECT = Duration.ofSeconds(5);
+
     private final Duration keepAlive;
-    private final @Nullable Duration maxAge;
+    private final Duration maxAge;
     private final Scheduler timer;
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ticking = new AtomicBoolean();
@@ -49,7 +52,7 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     private volatile boolean running;
     private volatile boolean stopped;
 
-    OpenStreams(Duration keepAlive, @Nullable Duration maxAge, Scheduler timer) {
+    OpenStreams(Duration keepAlive, Duration maxAge, Scheduler timer) {
         this.keepAlive = keepAlive;
         this.maxAge = maxAge;
         this.timer = timer;
@@ -61,29 +64,11 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
         ViewReader<?> reader = source.source().readers().get();
         Consumer<Throwable> onFailure = cause -> logFailure(source, cause);
         return new Stream(
+                source,
                 reader,
                 new StreamProtocol(source, reader, lastEventId, json, onFailure, keepAlive, TimeSource.system()::nanos),
                 onFailure,
                 admittedBy);
-    }
-
-    /**
-     * Warns once of a stream that would outlive its token. Basic credentials do not expire.
-     *
-     * @param authorization the header of the request
-     * @param hasUserWithoutSession whether the request has a user whom no session holds, as with a token in a cookie
-     */
-    void checkToken(@Nullable String authorization, boolean hasUserWithoutSession) {
-        boolean hasToken = authorization == null
-                ? hasUserWithoutSession
-                : !StringUtils.startsWithIgnoreCase(authorization, "Basic ");
-        if (hasToken && maxAge == null && logLimiter.isFirst(LogEvent.STREAM_OUTLIVES_TOKEN)) {
-            LogEvent.STREAM_OUTLIVES_TOKEN
-                    .on(log)
-                    .log(
-                            "A token has authenticated a stream, which can continue after a logout and after the token has expired."
-                                    + " Set sync.streams.max-age=5m, so that browsers pass the security rules again");
-        }
     }
 
     private void logFailure(SyncStream<?> source, Throwable cause) {
@@ -140,18 +125,25 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     /** Moves the bytes of one protocol to its connection, on the dispatcher of the service. */
     final class Stream {
 
+        private final SyncStream<?> source;
         private final ViewReader<?> reader;
         private final StreamProtocol protocol;
         private final Consumer<Throwable> onFailure;
         private final List<Login> admittedBy;
-        private final Runnable onLogout = this::expire;
+        private final Runnable onLogout = this::revoke;
         private volatile Scheduler.Cancellable expiry = () -> {};
         private volatile @Nullable Connection connection;
         private volatile boolean keepAliveDue;
+        private volatile boolean expired;
         private volatile boolean ended;
 
         private Stream(
-                ViewReader<?> reader, StreamProtocol protocol, Consumer<Throwable> onFailure, List<Login> admittedBy) {
+                SyncStream<?> source,
+                ViewReader<?> reader,
+                StreamProtocol protocol,
+                Consumer<Throwable> onFailure,
+                List<Login> admittedBy) {
+            this.source = source;
             this.reader = reader;
             this.protocol = protocol;
             this.onFailure = onFailure;
@@ -165,9 +157,9 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
             if (ticking.compareAndSet(false, true)) {
                 timer.schedule(OpenStreams.this::tick, keepAlive);
             }
-            if (maxAge != null) {
-                expiry = timer.schedule(this::expire, maxAge);
-            }
+            // The browsers that have connected together return at different times.
+            expiry = timer.schedule(
+                    this::expire, maxAge.minusMillis(Randomness.current().nextLong(maxAge.toMillis() / 4)));
             admittedBy.forEach(login -> login.addListener(onLogout));
             reader.start(() -> step(target));
             if (stopped || ended) {
@@ -195,8 +187,13 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
             reader.wake();
         }
 
-        /** Leaves the response to the next step, because neither the timer nor a logout may wait for a write. */
         private void expire() {
+            expired = true;
+            reader.wake();
+        }
+
+        /** Leaves the response to the next step, because a logout must not wait for a write. */
+        private void revoke() {
             ended = true;
             reader.wake();
         }
@@ -217,8 +214,11 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
                     if (!target.isReady()) {
                         return false;
                     }
-                    if (!protocol.hasFailed()) {
+                    if (!protocol.hasEnded()) {
                         return sendNext(target);
+                    }
+                    if (expired) {
+                        keepViewForReconnect();
                     }
                 }
             } catch (IOException | RuntimeException e) {
@@ -233,7 +233,15 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
             return false;
         }
 
+        /** The view would otherwise close with its last stream, and load again a moment later. */
+        private void keepViewForReconnect() {
+            timer.schedule(source.source().readers().get()::close, TIME_TO_RECONNECT);
+        }
+
         private boolean sendNext(Connection target) throws IOException {
+            if (expired) {
+                protocol.expire();
+            }
             if (keepAliveDue) {
                 keepAliveDue = false;
                 protocol.keepAlive();

@@ -1,6 +1,5 @@
 package io.distsync.boot.web;
 
-import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.ResolvableType;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.ReactiveHttpOutputMessage;
 import org.springframework.http.codec.HttpMessageWriter;
@@ -25,6 +23,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Sends the {@link SyncStream} that a controller or a handler function of WebFlux returns as a body. */
 final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
@@ -108,11 +107,6 @@ final class ReactiveStreams implements HttpMessageWriter<SyncStream<?>> {
 
     private OpenStreams.Stream open(SyncStream<?> source, ReactiveJson.Call call, ContextView context) {
         ServerHttpRequest request = call.request();
-        if (request != null) {
-            streams.checkToken(
-                    request.getHeaders().getFirst(HttpHeaders.AUTHORIZATION),
-                    request.getQueryParams().containsKey("access_token"));
-        }
         return streams.open(
                 source,
                 request == null ? null : request.getHeaders().getFirst(OpenStreams.LAST_EVENT_ID),

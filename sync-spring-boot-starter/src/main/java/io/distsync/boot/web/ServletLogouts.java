@@ -78,12 +78,6 @@ final class ServletLogouts extends OncePerRequestFilter implements Ordered {
         return request.getAttribute(VISIT) instanceof Visit visit ? visit.logins(request) : List.of();
     }
 
-    static boolean hasUserWithoutSession(HttpServletRequest request) {
-        HttpSession session = request.getSession(false);
-        return request.getUserPrincipal() != null
-                && (session == null || State.of(session).user() == null);
-    }
-
     private record State(boolean isValid, @Nullable String user) {
 
         static State of(HttpSession session) {

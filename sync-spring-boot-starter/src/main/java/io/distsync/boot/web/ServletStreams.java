@@ -1,15 +1,13 @@
 package io.distsync.boot.web;
 
-import tools.jackson.databind.json.JsonMapper;
-import java.util.function.Supplier;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.context.request.NativeWebRequest;
@@ -18,6 +16,7 @@ import org.springframework.web.method.support.AsyncHandlerMethodReturnValueHandl
 import org.springframework.web.method.support.HandlerMethodReturnValueHandler;
 import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Sends the {@link SyncStream} that a controller of Spring MVC returns, also as the body of a {@link ResponseEntity}.
@@ -73,7 +72,6 @@ final class ServletStreams implements WebMvcConfigurer, AsyncHandlerMethodReturn
             OpenStreams.HEADERS.forEach(response::setHeader);
             return;
         }
-        streams.checkToken(request.getHeader(HttpHeaders.AUTHORIZATION), ServletLogouts.hasUserWithoutSession(request));
         OpenStreams.Stream stream = streams.open(
                 source,
                 request.getHeader(OpenStreams.LAST_EVENT_ID),

@@ -44,7 +44,8 @@ final class StreamProtocol {
         REPLAYING,
         CONTENTS,
         LIVE,
-        FAILED
+        /** Has failed or expired. */
+        ENDED
     }
 
     private final ViewReader<?> reader;
@@ -69,6 +70,7 @@ final class StreamProtocol {
     private boolean lacksValues;
     private boolean hasFilledPiece;
     private boolean isIdDue;
+    private boolean isExpired;
     private String sentId = "";
     private @Nullable FeedState sentState;
 
@@ -118,8 +120,13 @@ final class StreamProtocol {
     }
 
     /** Returns whether {@link #next} has returned the last bytes. */
-    boolean hasFailed() {
-        return phase == Phase.FAILED;
+    boolean hasEnded() {
+        return phase == Phase.ENDED;
+    }
+
+    /** Ends the stream after the current message. */
+    void expire() {
+        isExpired = true;
     }
 
     /** Adds a keep-alive. It moves the id past the commits that the browser did not need, so that the log can still continue it. */
@@ -130,7 +137,15 @@ final class StreamProtocol {
     }
 
     private boolean step() {
-        if (phase == Phase.FAILED) {
+        if (phase == Phase.ENDED) {
+            return false;
+        }
+        if (isExpired && !out.isInMessage()) {
+            if (phase == Phase.LIVE) {
+                out.id(id());
+            }
+            out.expired();
+            phase = Phase.ENDED;
             return false;
         }
         if (batch != null) {
@@ -145,7 +160,7 @@ final class StreamProtocol {
             case GUESSING_UNCHANGED -> guessUnchanged();
             case GUESSING_CHANGED, REPLAYING -> continueReplay(Objects.requireNonNull(replay));
             case CONTENTS -> continueContents();
-            case LIVE, FAILED -> continueLive();
+            case LIVE, ENDED -> continueLive();
         };
     }
 
@@ -346,7 +361,7 @@ final class StreamProtocol {
 
     /** Clears the id, because a resume would meet the same value in the log, even after the entry has been repaired. */
     private void fail(Throwable reason) {
-        phase = Phase.FAILED;
+        phase = Phase.ENDED;
         out.discard();
         out.id("");
         out.retry(withJitter(RETRY_AFTER_FAILURE_MILLIS));

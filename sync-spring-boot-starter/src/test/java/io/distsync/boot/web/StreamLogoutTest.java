@@ -32,13 +32,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -207,23 +204,6 @@ class StreamLogoutTest {
                 // Two ages have passed, so this session has expired. That alone must not end a stream.
                 assertRefused(idle);
                 assertReceives(expired);
-            }
-        }
-
-        @Test
-        @ExtendWith(OutputCaptureExtension.class)
-        void streamWithATokenWarnsOnceOfTheMissingMaximumAge(CapturedOutput output) throws IOException {
-            try (ConfigurableApplicationContext aging =
-                            run(Visitor.application(News.class).properties("sync.streams.max-age=1h"));
-                    ConfigurableApplicationContext unlimited = run(Visitor.application(News.class))) {
-                logIn(new Visitor(aging)).follow("/news", TOKEN);
-                Visitor visitor = logIn(new Visitor(unlimited));
-                visitor.follow("/news");
-                assertThat(output).doesNotContain("sync.streams.max-age");
-
-                visitor.follow("/news", TOKEN);
-                visitor.follow("/news", TOKEN);
-                assertThat(output.getAll()).containsOnlyOnce("sync.streams.max-age");
             }
         }
 
