@@ -23,10 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -134,7 +131,6 @@ class PresenceTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
     void userReceivesOnlyTheStatesOfOwnOrders() throws Exception {
         Authentication ada = UsernamePasswordAuthenticationToken.authenticated("ada", null, List.of());
         SyncMap<Order> orders = cluster.node.getBean(SyncService.class).map(Topic.of("orders", Order.class));

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.boot.internal.EndpointWritesConfiguration;
 import io.distsync.boot.internal.config.binding.BeanOrigins;
 import io.distsync.boot.internal.config.endpoint.ChangeHints;
 import io.distsync.boot.internal.config.endpoint.ConfigSection;
@@ -36,6 +37,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.GenericApplicationListener;
@@ -129,6 +131,7 @@ class ImportConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({WebEndpoint.class, ConditionalOnAvailableEndpoint.class})
     @EnableConfigurationProperties(SyncConfigEndpointProperties.class)
+    @Import(EndpointWritesConfiguration.class)
     static class EndpointConfiguration {
 
         @Bean

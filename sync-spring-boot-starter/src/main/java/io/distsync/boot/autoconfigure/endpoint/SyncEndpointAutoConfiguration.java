@@ -12,7 +12,6 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.time.TimeSource;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
@@ -24,18 +23,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 
-/** Auto-configuration for the Actuator endpoint {@code sync}, and for the check of all endpoints' access. */
+/** Auto-configuration for the Actuator endpoint {@code sync}. */
 @AutoConfiguration(after = {SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class})
 @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(SyncService.class)
 public final class SyncEndpointAutoConfiguration {
-
-    @Bean
-    OpenWritesCheck syncOpenWritesCheck(ListableBeanFactory beans, Environment environment) {
-        return new OpenWritesCheck(beans, environment);
-    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnAvailableEndpoint(SyncEndpoint.class)

@@ -4,6 +4,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.EndpointWritesConfiguration;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventConsumer;
@@ -25,6 +26,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -89,6 +91,7 @@ public final class SyncEventAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
+    @Import(EndpointWritesConfiguration.class)
     static class EndpointConfiguration {
 
         @Bean

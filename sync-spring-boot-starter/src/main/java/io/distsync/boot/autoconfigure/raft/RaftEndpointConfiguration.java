@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.raft;
 
 import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.boot.internal.EndpointWritesConfiguration;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -8,11 +9,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Configures the Actuator endpoint {@code syncraft}. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnSingleCandidate(RaftSyncBackend.class)
+@Import(EndpointWritesConfiguration.class)
 class RaftEndpointConfiguration {
 
     @Bean

@@ -49,7 +49,7 @@ class SyncConfigEndpointTest extends ConfigApplications {
     @Test
     @DisplayName("G7: by default, the endpoint is read-only, and no endpoint shows a value")
     void defaultsAreSafe() throws Exception {
-        App app = startWeb();
+        App app = startWeb("--management.endpoints.enabled-by-default=true");
         app.set("pool.name=hunter2");
         app.write(app.change("default", "pool.max-connections=hunter2").force());
 

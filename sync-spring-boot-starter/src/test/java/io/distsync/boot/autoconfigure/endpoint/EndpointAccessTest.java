@@ -9,7 +9,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.event.SyncEventAutoConfiguration;
 import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
+import io.distsync.boot.internal.EndpointWritesConfiguration;
 import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -17,65 +19,74 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.Mockito;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.endpoint.jmx.JmxEndpointAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.ExposableEndpoint;
+import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.EndpointExtension;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.jmx.JmxEndpointsSupplier;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.jmx.JmxAutoConfiguration;
 import org.springframework.boot.convert.ApplicationConversionService;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ReflectionUtils;
 
-@ExtendWith(OutputCaptureExtension.class)
 @SlowTest
 class EndpointAccessTest {
 
-    /** These endpoints were released with Spring Boot's rules for access. Do not extend the list. */
-    private static final Set<String> RELEASED = Set.of("syncconfig", "syncprojections", "syncraft");
-
     @ParameterizedTest
     @CsvSource({
-        "endpoints.enabled-by-default=true, true",
-        "endpoints.access.default=unrestricted, true",
-        "endpoints.access.default=unrestricted endpoint.sync.access=none, true",
+        "endpoints.enabled-by-default=true, false",
+        "endpoints.access.default=unrestricted, false",
         "endpoints.access.default=read-only, false",
-        "endpoint.syncraft.access=unrestricted, false",
-        "endpoints.enabled-by-default=true endpoint.syncraft.access=unrestricted, false",
-        "endpoints.enabled-by-default=true endpoint.syncraft.enabled=true, false",
-        "endpoints.enabled-by-default=true endpoints.access.max-permitted=read-only, false",
-        "endpoints.enabled-by-default=true endpoints.web.exposure.exclude=syncraft, false"
+        "endpoint.ID.enabled=true, false",
+        "endpoint.ID.access=unrestricted, true",
+        "endpoints.enabled-by-default=true endpoint.ID.access=unrestricted, true",
+        "endpoints.enabled-by-default=true endpoint.ID.access=read-only, false",
+        "endpoint.ID.access=unrestricted endpoints.access.max-permitted=read-only, false"
     })
-    void warnsIfOnlyTheGlobalDefaultOpensWrites(String settings, boolean warns, CapturedOutput output) {
-        new ApplicationContextRunner()
+    void onlyTheAccessOfTheEndpointOpensItsWrites(String settings, boolean isOpen) {
+        new WebApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         EndpointAutoConfiguration.class,
+                        WebEndpointAutoConfiguration.class,
+                        JmxAutoConfiguration.class,
+                        JmxEndpointAutoConfiguration.class,
                         SyncAutoConfiguration.class,
                         SyncRaftAutoConfiguration.class,
-                        SyncEndpointAutoConfiguration.class))
+                        SyncEventAutoConfiguration.class))
                 .withInitializer(
                         context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
                 .withBean(RaftSyncBackend.class, EndpointAccessTest::member)
-                .withPropertyValues("management.endpoints.web.exposure.include=*")
+                .withPropertyValues(
+                        "spring.jmx.enabled=true",
+                        "management.endpoints.web.exposure.include=*",
+                        "management.endpoints.jmx.exposure.include=*")
                 .withPropertyValues(Stream.of(settings.split(" "))
-                        .map(setting -> "management." + setting)
+                        .flatMap(setting -> Stream.of("syncraft", "syncprojections")
+                                .map(id -> "management." + setting.replace("ID", id)))
                         .toArray(String[]::new))
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output.getAll().lines().filter(line -> line.contains("opens the write operations")))
-                .hasSize(warns ? 1 : 0)
-                .allMatch(line -> line.contains("Set management.endpoint.syncraft.access"));
+                .run(context -> assertThat(Stream.<ExposableEndpoint<?>>concat(
+                                context.getBean(WebEndpointsSupplier.class).getEndpoints().stream(),
+                                context.getBean(JmxEndpointsSupplier.class).getEndpoints().stream()))
+                        .hasSize(3)
+                        .allSatisfy(endpoint -> assertThat(endpoint.getOperations().stream()
+                                        .anyMatch(operation -> operation.getType() != OperationType.READ))
+                                .as("%s has writes", endpoint.getEndpointId())
+                                .isEqualTo(isOpen)));
     }
 
     private static RaftSyncBackend member() {
@@ -92,7 +103,7 @@ class EndpointAccessTest {
 
         assertThat(openedByTheDefault(starter))
                 .as("endpoints whose @Bean method lacks @ConditionalOnProperty(\"management.endpoint.ID.access\")")
-                .isEqualTo(RELEASED);
+                .isEqualTo(EndpointWritesConfiguration.ENDPOINTS);
     }
 
     @Test
