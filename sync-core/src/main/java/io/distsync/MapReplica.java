@@ -13,7 +13,11 @@ import java.util.Set;
  * must not change the list of a record.
  *
  * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait on an event loop, or
- * once the store has been unreachable for three seconds. It then logs a warning, and {@link #status()} is not current.
+ * once the store has been unreachable for three seconds. Until the view has loaded, such a read throws a transient {@link
+ * io.distsync.error.NotAppliedException}.
+ *
+ * <p>An undecodable entry keeps its last good value. Without one, each call that would return the value throws {@link
+ * io.distsync.error.UndecodableStateException}, and the calls that need only keys count the entry.
  *
  * <p>The first read under a lock asks the store, so it includes the writes of earlier holders.
  */
@@ -47,6 +51,7 @@ public interface MapReplica<V> extends AutoCloseable {
         return Collections.unmodifiableMap(new ReplicaMap<V>(
                 key -> get(key).map(Versioned::value),
                 this::size,
+                this::keys,
                 () -> entries().entrySet().stream()
                         .map(entry -> Map.entry(entry.getKey(), entry.getValue().value()))
                         .toList()));

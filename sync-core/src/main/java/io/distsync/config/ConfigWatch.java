@@ -5,6 +5,7 @@ import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Subscription;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.context.FirstLoad;
@@ -47,6 +48,9 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
     private final Listeners<T> listeners;
     private final FirstLoad firstLoad;
 
+    /** Any other initial snapshot comes from the store, so it may stand in for the first load. */
+    private final boolean startsEmpty;
+
     private DocumentStore.State stored;
 
     /** Whether {@link #stored} may lack a document, because an entry could not be decoded. */
@@ -75,6 +79,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
         this.onClose = onClose;
         this.firstLoad = store.newFirstLoad();
         this.stored = DocumentStore.State.of(profiles, List.of());
+        this.startsEmpty = initial.equals(ConfigSnapshot.empty(profiles));
         this.status = new ConfigStatus(initial, initial, List.of(), FeedState.RESYNCING, 0, 0);
         this.value = bind(initial);
     }
@@ -86,7 +91,13 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
     @Override
     public T get() {
         if (!firstLoad.isLoaded() && !binding.isHeldByCurrentThread()) { // A binder may read the previous object.
-            firstLoad.await();
+            try {
+                firstLoad.await();
+            } catch (NotAppliedException notLoaded) {
+                if (startsEmpty) {
+                    throw notLoaded;
+                }
+            }
         }
         return value;
     }

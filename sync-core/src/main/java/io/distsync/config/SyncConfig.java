@@ -170,7 +170,7 @@ public final class SyncConfig implements AutoCloseable {
     /**
      * Binds the initial snapshot, and then follows its profiles. This method does not wait for the store.
      *
-     * @param initial a result of {@link #newest}, or {@link ConfigSnapshot#empty} to start with defaults
+     * @param initial a result of {@link #newest}, or {@link ConfigSnapshot#empty}. With the latter, a read fails until the store has answered
      * @param binder creates an immutable object, or throws to reject the snapshot. Calls never overlap, and each
      *     returned object becomes current. Only an {@link InvalidConfigException} is reported with its message
      * @throws InvalidConfigException if the binder rejects the initial snapshot

@@ -147,8 +147,18 @@ public final class LeasedCounter implements AutoCloseable {
     /** Returns the sum of all known shares of the key, or 0 if there are none. Performs no I/O and no allocation. */
     public long total(String key) {
         firstLoad.await();
+        return ownShare(key) + remoteShares.total(key);
+    }
+
+    /** Returns the part of {@link #total(String)} that this node has added. It is known before the counter has loaded. */
+    public long ownShare(String key) {
         Share share = shares.get(key);
-        return (share == null ? 0 : share.value) + remoteShares.total(key);
+        return share == null ? 0 : share.value;
+    }
+
+    /** Returns the sum of {@link #ownShare(String)} over all keys. */
+    public long ownShare() {
+        return localTotal;
     }
 
     /** Returns the sum of {@link #total(String)} over all keys. */

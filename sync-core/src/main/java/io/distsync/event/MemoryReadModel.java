@@ -67,6 +67,8 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     /**
      * Returns the state of the active generation. While the projection runs, the first call waits for the replay of the stored
      * events, within the timeout of the service.
+     *
+     * @throws io.distsync.error.NotAppliedException if the first replay has not ended
      */
     public S state() {
         Replay first = replay;

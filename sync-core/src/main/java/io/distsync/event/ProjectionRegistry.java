@@ -10,6 +10,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.event.internal.append.Futures;
 import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.internal.context.TopicPriority;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
@@ -110,7 +111,9 @@ final class ProjectionRegistry {
     void requireProcessed(Version through) {
         Map<String, ProjectionRecord> all = new TreeMap<>();
         open.keySet().forEach(name -> all.put(name, ProjectionRecord.INITIAL));
-        Futures.join(records.readAllAsync("")).entries().forEach(entry -> all.put(entry.key(), entry.value()));
+        Futures.join(RecipeMap.of(records).readDecodable())
+                .entries()
+                .forEach(entry -> all.put(entry.key(), entry.value()));
         all.forEach((name, record) -> {
             if (record.needsEventsThrough(through)) {
                 throw new RejectedException(ProjectionDefinition.describe(name) + " still needs events up to position "
@@ -128,7 +131,9 @@ final class ProjectionRegistry {
             return;
         }
         Map<String, ProjectionRecord> all = new TreeMap<>();
-        Futures.join(records.readAllAsync("")).entries().forEach(entry -> all.put(entry.key(), entry.value()));
+        Futures.join(RecipeMap.of(records).readDecodable())
+                .entries()
+                .forEach(entry -> all.put(entry.key(), entry.value()));
         open.forEach(
                 (name, projection) -> all.merge(name, projection.knownRecord(), ProjectionRecord::withFurtherReport));
         all.forEach((name, record) -> {

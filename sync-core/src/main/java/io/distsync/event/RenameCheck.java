@@ -8,6 +8,7 @@ import io.distsync.error.SyncException;
 import io.distsync.event.internal.append.Futures;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -78,7 +79,7 @@ final class RenameCheck implements Subscription {
         boolean hasCandidates = false;
         try {
             for (MapEntry<ProjectionRecord> other :
-                    Futures.join(records.readAllAsync("")).entries()) {
+                    Futures.join(RecipeMap.of(records).readDecodable()).entries()) {
                 if (isDefined.test(other.key()) || !mayReplace(created, other.value())) {
                     continue;
                 }

@@ -19,6 +19,7 @@ import io.distsync.sample.ClusterView.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -156,6 +157,9 @@ final class NodeLifecycle implements SmartLifecycle {
 
     /** Returns the nodes from the local views, without I/O. */
     ClusterView latest() {
+        if (!election.isLoaded() || !instances.isLoaded()) {
+            return new ClusterView(properties.node(), instances.status().state().name(), List.of());
+        }
         String term =
                 election.leader().map(Leader::token).map(FencingToken::toString).orElse("");
         return new ClusterView(

@@ -11,6 +11,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** Counts the updates of the shared state, from all nodes, in windows of one second. */
@@ -25,6 +26,7 @@ final class UpdateRate implements AutoCloseable {
 
     UpdateRate(DistributedSync<AppState> state) {
         this.subscription = Flux.defer(() -> laterChanges(state))
+                .subscribeOn(Schedulers.boundedElastic()) // The first read waits for the store.
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, WINDOW)) // A reset ends the stream with an error.
                 .window(WINDOW)
                 .flatMapSequential(Flux::count)

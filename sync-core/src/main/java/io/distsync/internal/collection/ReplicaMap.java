@@ -1,7 +1,9 @@
 package io.distsync.internal.collection;
 
+import io.distsync.error.UndecodableStateException;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -18,12 +20,17 @@ public final class ReplicaMap<V> extends AbstractMap<String, V> {
 
     private final Function<String, Optional<V>> lookup;
     private final IntSupplier count;
+    private final Supplier<Set<String>> keys;
     private final Supplier<List<Entry<String, V>>> snapshot;
 
     public ReplicaMap(
-            Function<String, Optional<V>> lookup, IntSupplier count, Supplier<List<Entry<String, V>>> snapshot) {
+            Function<String, Optional<V>> lookup,
+            IntSupplier count,
+            Supplier<Set<String>> keys,
+            Supplier<List<Entry<String, V>>> snapshot) {
         this.lookup = lookup;
         this.count = count;
+        this.keys = keys;
         this.snapshot = snapshot;
     }
 
@@ -35,7 +42,11 @@ public final class ReplicaMap<V> extends AbstractMap<String, V> {
 
     @Override
     public boolean containsKey(Object key) {
-        return get(key) != null;
+        try {
+            return get(key) != null;
+        } catch (UndecodableStateException ofPresentEntry) {
+            return true;
+        }
     }
 
     @Override
@@ -44,23 +55,47 @@ public final class ReplicaMap<V> extends AbstractMap<String, V> {
     }
 
     @Override
-    public Set<Entry<String, V>> entrySet() {
-        return new AbstractSet<>() {
+    public Set<String> keySet() {
+        return new Elements<>(keys) {
             @Override
-            public Iterator<Entry<String, V>> iterator() {
-                return stream().iterator();
-            }
-
-            /** The size may change before the stream has run. */
-            @Override
-            public Spliterator<Entry<String, V>> spliterator() {
-                return snapshot.get().spliterator();
-            }
-
-            @Override
-            public int size() {
-                return count.getAsInt();
+            public boolean contains(Object key) {
+                return containsKey(key);
             }
         };
+    }
+
+    @Override
+    public Collection<V> values() {
+        return new Elements<>(() -> snapshot.get().stream().map(Entry::getValue).toList());
+    }
+
+    @Override
+    public Set<Entry<String, V>> entrySet() {
+        return new Elements<>(snapshot);
+    }
+
+    /** Each iteration and each stream shows one moment. The wrapper of the map hides that the values are a set. */
+    private class Elements<E> extends AbstractSet<E> {
+
+        private final Supplier<? extends Collection<E>> moment;
+
+        Elements(Supplier<? extends Collection<E>> moment) {
+            this.moment = moment;
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return moment.get().iterator();
+        }
+
+        @Override
+        public Spliterator<E> spliterator() {
+            return moment.get().spliterator();
+        }
+
+        @Override
+        public int size() {
+            return count.getAsInt();
+        }
     }
 }

@@ -1,5 +1,9 @@
 package io.distsync.internal.read;
 
+import static java.util.Objects.requireNonNull;
+
+import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +39,31 @@ final class Display<T> {
             return cells;
         }
 
+        /** Returns the keys of the entries that exist, but never had a value that this view could decode. */
+        List<String> keysWithoutValue() {
+            return contents.undecodableKeys().stream().filter(this::lacksValue).toList();
+        }
+
+        boolean lacksValue(String key) {
+            return contents.undecodable().get(key) != null && contents.get(key) == null && facts.get(key) == null;
+        }
+
+        /** Fails for one of the {@link #keysWithoutValue}, which must not pass for absent. */
+        void requireValue(String key) {
+            if (lacksValue(key)) {
+                Throwable error =
+                        requireNonNull(contents.undecodable().get(key)).error();
+                throw new UndecodableStateException(
+                        "the entry '" + Text.printable(key) + "' has no value that this node can decode: "
+                                + error.getMessage(),
+                        error);
+            }
+        }
+
         int size() {
-            int size = contents.entries().size() + (contents.state().present() ? 1 : 0);
+            int size = contents.entries().size()
+                    + (contents.state().present() ? 1 : 0)
+                    + keysWithoutValue().size();
             for (Facts.Fact<T> fact : facts.list("")) {
                 size += (fact.cell().present() ? 1 : 0) - (contents.get(fact.key()) == null ? 0 : 1);
             }
@@ -72,7 +99,18 @@ final class Display<T> {
         return state != null ? state : frame().state();
     }
 
-    /** Returns an entry, or {@code null} if it is absent. */
+    /** Returns the state for a reader. See {@link Frame#requireValue}. */
+    Cell<T> knownState() {
+        Cell<T> state = state();
+        if (state.present()) {
+            return state;
+        }
+        Frame<T> visible = frame();
+        visible.requireValue(state.key());
+        return visible.state();
+    }
+
+    /** Returns an entry, or {@code null} if it is absent. See {@link Frame#requireValue}. */
     @Nullable
     Cell<T> get(String key) {
         Frame<T> described = indexed;
@@ -91,6 +129,7 @@ final class Display<T> {
         if (fact != null) {
             return fact.cell().present() ? fact.cell() : null;
         }
+        visible.requireValue(key);
         return described == visible && (found != null || !key.isEmpty())
                 ? found
                 : visible.contents().get(key);

@@ -1,6 +1,7 @@
 package io.distsync.registry.balance;
 
 import io.distsync.counter.LeasedCounter;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.registry.ServiceInstance;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -8,7 +9,7 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the jobs of all processes in a leased counter. */
+/** Counts the jobs of all processes in a leased counter, or those of this process until the counter has loaded. */
 final class SharedJobCounts implements JobCounts {
 
     private static final Logger log = LoggerFactory.getLogger(SharedJobCounts.class);
@@ -22,12 +23,22 @@ final class SharedJobCounts implements JobCounts {
     @Override
     public IntSupplier of(ServiceInstance instance) {
         String id = instance.id();
-        return () -> (int) Math.max(0, counter.total(id));
+        return () -> {
+            try {
+                return (int) Math.max(0, counter.total(id));
+            } catch (NotAppliedException notLoaded) {
+                return (int) Math.max(0, counter.ownShare(id));
+            }
+        };
     }
 
     @Override
     public long total() {
-        return Math.max(0, counter.total());
+        try {
+            return Math.max(0, counter.total());
+        } catch (NotAppliedException notLoaded) {
+            return Math.max(0, counter.ownShare());
+        }
     }
 
     @Override

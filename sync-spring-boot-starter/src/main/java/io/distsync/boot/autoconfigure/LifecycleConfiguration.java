@@ -5,6 +5,7 @@ import io.distsync.boot.internal.ShutdownTimes;
 import io.distsync.boot.internal.load.GatedAvailability;
 import io.distsync.boot.internal.load.LoadGate;
 import io.distsync.boot.internal.load.PendingLoads;
+import io.distsync.boot.internal.load.StartupPatience;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -29,8 +31,18 @@ class LifecycleConfiguration {
 
     @Bean
     @Lazy(false)
-    Readiness syncReadiness(ApplicationContext context, SyncLifecycleProperties properties) {
-        return new Readiness(context, properties.readinessTimeout(), Scheduler.threaded("distsync-readiness"));
+    Readiness syncReadiness(ApplicationContext context, SyncLifecycleProperties properties, StartupPatience patience) {
+        var readiness = new Readiness(context, properties.readinessTimeout(), Scheduler.threaded("distsync-readiness"));
+        readiness.whenReady(patience::close);
+        return readiness;
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static StartupPatience syncStartupPatience(Environment environment) {
+        return new StartupPatience(Binder.get(environment)
+                .bindOrCreate("sync.lifecycle", SyncLifecycleProperties.class)
+                .loadWait());
     }
 
     @Bean

@@ -23,7 +23,7 @@ public record SyncLifecycleProperties(
         @DefaultValue("2m") Duration readinessTimeout,
         @DefaultValue("25s") Duration shutdownTimeout,
         @DefaultValue("1m") Duration loadStallTimeout,
-        @DefaultValue("0s") Duration loadWait) {
+        @DefaultValue("30s") Duration loadWait) {
 
     private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 

@@ -51,7 +51,7 @@ class ConfigurationMetadataTest {
             Map.entry("sync.lock.integration.enabled", "true"),
             Map.entry("sync.listener.buffer", "none"),
             Map.entry("sync.lifecycle.load-stall-timeout", "1m"),
-            Map.entry("sync.lifecycle.load-wait", "0s"),
+            Map.entry("sync.lifecycle.load-wait", "30s"),
             Map.entry("sync.health.down-after", "10s"),
             Map.entry("sync.metrics.max-topics", "100"),
             Map.entry("sync.observation.enabled", "none"),

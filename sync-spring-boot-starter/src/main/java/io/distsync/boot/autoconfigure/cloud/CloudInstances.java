@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.cloud;
 
+import io.distsync.error.NotAppliedException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.message.Text;
@@ -37,15 +38,20 @@ final class CloudInstances {
     }
 
     /**
-     * Returns the instances in the local view, whose first read may wait. Returns an empty list if the registry rejects the
-     * service name, so that another discovery client can resolve it.
+     * Returns the instances in the local view, whose first read may wait. Returns an empty list if the view cannot load, or if
+     * the registry rejects the service name, so that another discovery client can resolve it.
      */
     List<org.springframework.cloud.client.ServiceInstance> current(String service) {
         ServiceView view = view(service);
         if (view == null) {
             return List.of();
         }
-        List<ServiceInstance> available = view.available();
+        List<ServiceInstance> available;
+        try {
+            available = view.available();
+        } catch (NotAppliedException notLoaded) {
+            return List.of();
+        }
         CachedList last = cache.get(service);
         if (last == null || last.from() != available) {
             last = new CachedList(available, CloudInstance.all(available));
@@ -66,8 +72,8 @@ final class CloudInstances {
         if (view == null || view.isLoaded()) {
             return null;
         }
-        CompletableFuture<Void> wait =
-                initialLoads.computeIfAbsent(service, first -> CompletableFuture.runAsync(view::snapshot, blocking));
+        CompletableFuture<Void> wait = initialLoads.computeIfAbsent(
+                service, first -> CompletableFuture.runAsync(() -> current(service), blocking));
         return wait.isDone() ? null : wait;
     }
 

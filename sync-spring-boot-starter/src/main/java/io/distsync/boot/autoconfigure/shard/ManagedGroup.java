@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.shard;
 import io.distsync.Topic;
 import io.distsync.boot.internal.method.Ownership;
 import io.distsync.boot.internal.method.RunningWork;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
@@ -151,8 +152,14 @@ final class ManagedGroup implements ShardGroup, Ownership {
     /** Reads again if a start or a stop has replaced the member, which may have closed before it had loaded. */
     private <T> T read(Function<ShardGroup, T> query) {
         ShardGroup member = delegate;
-        T result = query.apply(member);
-        return member == delegate ? result : read(query);
+        try {
+            return query.apply(member);
+        } catch (ServiceClosedException e) {
+            if (member == delegate) {
+                throw e;
+            }
+            return read(query);
+        }
     }
 
     @Override

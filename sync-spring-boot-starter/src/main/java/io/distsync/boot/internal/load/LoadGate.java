@@ -18,8 +18,8 @@ import org.springframework.context.event.SmartApplicationListener;
 /**
  * Keeps traffic away from one context until its listener methods and views have their first contents.
  *
- * <p>The gate takes effect when the application first accepts traffic, and opens for good once no load is unfinished. An outage of
- * the store opens it only until the store returns. {@link GatedAvailability} derives the readiness state from the gate. The gate
+ * <p>The gate takes effect when the application first accepts traffic, and opens for good once no load is unfinished.
+ * {@link GatedAvailability} derives the readiness state from the gate. The gate
  * publishes {@code ACCEPTING_TRAFFIC} when it opens, unless the application itself refuses traffic. It publishes {@code
  * REFUSING_TRAFFIC} only for another availability bean, because applications stop their work at that event.
  */
@@ -65,7 +65,7 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
         if (unfinished.isEmpty() && !closed) {
             finished = true;
         }
-        return loads.withoutOutage(unfinished);
+        return unfinished;
     }
 
     @Override
@@ -131,13 +131,13 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
         }
     }
 
-    /** Waits for the loads if the application has asked for it. Preserves the interrupt flag. */
+    /** Waits for the loads, unless the store is down. Preserves the interrupt flag. */
     @Override
     public void start() {
         for (Duration left = startWait; left.compareTo(Duration.ZERO) > 0; left = left.minus(PendingLoads.POLL)) {
-            List<AwaitedLoad> awaited = loads.withoutOutage(loads.unfinished());
+            List<AwaitedLoad> awaited = loads.unfinished();
             loads.poll(awaited);
-            if (loads.running(awaited).isEmpty()) {
+            if (loads.running(awaited).isEmpty() || StartupPatience.isJvmExiting()) {
                 return;
             }
             try {
@@ -197,11 +197,10 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
         @Override
         public void onApplicationEvent(ApplicationEvent event) {
             if (acceptsTraffic(event) && polling.compareAndSet(false, true)) {
-                boolean shut = isShut();
-                if (shut && !publishesRefusal) {
-                    contradicted = applicationState; // The load may end before the first poll.
-                }
-                if (shut || !finished) {
+                if (isShut()) {
+                    if (!publishesRefusal) {
+                        contradicted = applicationState; // The load may end before the first poll.
+                    }
                     timer.schedule(LoadGate.this::poll, Duration.ZERO);
                 }
             }
