@@ -11,7 +11,6 @@ import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MapHabitsTest {
 
     private static final String COPY = "sync.map.copy_changed";
-    private static final String NOT_CREATED = "sync.map.entry_not_created";
 
     @RegisterExtension
     final LoggedEvents logged = new LoggedEvents();
@@ -176,30 +174,9 @@ class MapHabitsTest {
         carts.entrySet().forEach(entry -> entry.setValue(entry.getValue().add("gift")));
         node.map(Topic.of("lists", List.class)).asMap().computeIfAbsent("ada", key -> List.of());
         numbers.asMap().computeIfAbsent("zero", key -> 0);
-        numbers.update("zero", value -> 0);
-        numbers.update("one", value -> 1);
-        numbers.update("leased", value -> 0, LeaseOptions.ttl(Duration.ofHours(1)));
-        numbers.updateIfPresent("absent", value -> 0);
-        node.optimisticUpdate(numbers.topic(), state -> 0);
 
         assertThat(carts.getOrDefault("ada", cart).items).hasSize(5);
         assertThat(logged.of(COPY)).isEmpty();
-        assertThat(logged.of(NOT_CREATED)).isEmpty();
-    }
-
-    @Test
-    void updateThatCreatesNoEntryIsReportedOnce() {
-        record Seat(String state) {}
-        SyncMap<Seat> seats = node.map(Topic.of("seats", Seat.class).withInitial(() -> new Seat("free")));
-        numbers.update("a", count -> Math.max(0, count - 1));
-        seats.update("a", seat -> seat.state().equals("free") ? seat : new Seat("free"));
-        assertThat(logged.of(NOT_CREATED)).isEmpty();
-
-        seats.update("a", seat -> new Seat("free"));
-        seats.update("b", seat -> new Seat("free"));
-
-        assertThat(seats.get("a")).isEmpty();
-        assertThat(logged.of(NOT_CREATED)).singleElement().asString().contains("'seats'", "put", "compute", "If you");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.distsync;
 
+import io.distsync.Versioned;
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -438,5 +439,18 @@ abstract class ConcurrentMapConformance {
         Map<String, String> table = new LinkedHashMap<>();
         IntStream.range(0, rows).forEach(row -> table.put("key" + row, value));
         return table;
+    }
+
+    @Test
+    @DisplayName("S4: an update creates an entry that equals the initial value, unless it returns its argument")
+    void updateCreatesAnEntry() {
+        record Seat(String state) {}
+        SyncMap<Seat> seats = nodes().open().map(Topic.of(nodes().newName(), Seat.class).withInitial(() -> new Seat("free")));
+
+        seats.update("unchanged", seat -> seat);
+        Versioned<Seat> created = seats.update("built", seat -> new Seat("free"));
+
+        assertThat(seats.asMap().keySet()).containsExactly("built");
+        assertThat(seats.update("built", seat -> new Seat("free"))).isEqualTo(created);
     }
 }
