@@ -1,6 +1,5 @@
 package io.distsync;
 
-import io.distsync.Versioned;
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,10 +140,83 @@ abstract class ConcurrentMapConformance {
 
         map.putAll(table(1_001, "old"));
         assertThat(map.keySet().stream()
-                        .map(key -> key.equals("key0") ? String.valueOf(map.put("later", "new")) : key)
+                        .map(key -> key.equals("key0") ? nodes().rival(stored.topic(), "later", "new") : key)
                         .toList()
                         .size())
                 .isEqualTo(1_002);
+    }
+
+    @Test
+    @DisplayName(
+            "S45: an iteration shows its thread's write to a later key, so it removes no value that it has not shown")
+    void iterationShowsItsOwnWrites() {
+        ConcurrentMap<String, Integer> map = open(Integer.class).asMap();
+        map.putAll(Map.of("a", 5, "b", 0, "c", 0));
+
+        for (var entries = map.entrySet().iterator(); entries.hasNext(); ) {
+            Map.Entry<String, Integer> entry = entries.next();
+            if (entry.getValue() == 0) {
+                entries.remove();
+            } else if (entry.getKey().equals("a")) {
+                map.merge("b", 5, Integer::sum);
+            }
+        }
+
+        assertThat(map).isEqualTo(Map.of("a", 5, "b", 5));
+    }
+
+    @Test
+    @DisplayName("S45: an iteration omits the entries that its thread creates, and no other")
+    void iterationOmitsItsOwnCopies() {
+        ConcurrentMap<String, String> map = open(String.class).asMap();
+        Map<String, String> table = table(1_000, "old");
+        table.putAll(Map.of("rewritten", "old", "recreated", "old"));
+        map.putAll(table);
+        List<String> visited = new ArrayList<>();
+
+        for (String key : map.keySet()) {
+            if (visited.isEmpty()) {
+                map.putAll(Map.of("m-copy", "new", "rewritten", "new", "z-copy", "new"));
+                map.merge("z-copy", "changed", String::concat);
+                map.put("recreated", map.remove("recreated"));
+            }
+            visited.add(key);
+        }
+
+        assertThat(new HashSet<>(visited)).isEqualTo(table.keySet());
+    }
+
+    @Test
+    @DisplayName("S45: the filter of a removal may write to its map while another node changes the entry")
+    void filterThatWrites() {
+        SyncMap<String> stored = open(String.class);
+        ConcurrentMap<String, String> map = stored.asMap();
+        map.put("a", "first");
+
+        map.values().removeIf(value -> {
+            if (value.equals("first")) {
+                nodes().rival(stored.topic(), "a", "second");
+            }
+            map.put("archive", value);
+            return true;
+        });
+
+        assertThat(map).isEqualTo(Map.of("archive", "second"));
+    }
+
+    @Test
+    @DisplayName("S45: a removal takes a turn for an entry that other nodes keep changing")
+    void removalOfAContendedEntry() {
+        SyncMap<Integer> stored = open(Integer.class);
+        stored.put("a", 0);
+
+        assertThat(stored.asMap().values().removeIf(value -> {
+                    if (value < 9) {
+                        nodes().rival(stored.topic(), "a", value + 1);
+                    }
+                    return true;
+                }))
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -445,7 +518,8 @@ abstract class ConcurrentMapConformance {
     @DisplayName("S4: an update creates an entry that equals the initial value, unless it returns its argument")
     void updateCreatesAnEntry() {
         record Seat(String state) {}
-        SyncMap<Seat> seats = nodes().open().map(Topic.of(nodes().newName(), Seat.class).withInitial(() -> new Seat("free")));
+        SyncMap<Seat> seats =
+                nodes().open().map(Topic.of(nodes().newName(), Seat.class).withInitial(() -> new Seat("free")));
 
         seats.update("unchanged", seat -> seat);
         Versioned<Seat> created = seats.update("built", seat -> new Seat("free"));

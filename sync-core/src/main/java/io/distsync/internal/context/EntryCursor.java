@@ -9,4 +9,7 @@ public interface EntryCursor extends Iterator<Entry> {
 
     /** Returns the version that the latest entry has, unless another thread or node has written it. */
     Version expectedVersion(Entry entry);
+
+    /** Returns the number of writes that the iterating thread has started. */
+    long ownWrites();
 }

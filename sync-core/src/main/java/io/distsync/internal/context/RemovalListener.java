@@ -1,9 +1,13 @@
 package io.distsync.internal.context;
 
+import io.distsync.version.Version;
+import java.util.function.Predicate;
+
 /** Receives the removals of this node from a map, before they are sent and again when they are confirmed. */
 public interface RemovalListener {
 
-    void onRemoval(String key);
+    /** @param precedes tests whether a read with this head may be older than the removal */
+    void onRemoval(String key, Predicate<Version> precedes);
 
     void onRemovalOfAll();
 }

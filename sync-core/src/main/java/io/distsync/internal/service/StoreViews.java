@@ -9,6 +9,7 @@ import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,6 +41,9 @@ final class StoreViews<V> {
 
         boolean hasEntry(String key, Object value);
 
+        /** Reads an entry. The list is empty if it is absent. */
+        List<io.distsync.backend.Entry> storedEntry(String key);
+
         /** Removes an entry if its current value passes the filter, as an update does. Returns whether it has. */
         boolean deleteIf(String key, Predicate<Payload> filter);
 
@@ -49,6 +53,9 @@ final class StoreViews<V> {
         /** Removes an entry, and returns whether it existed. With a version, the entry must still have it. */
         boolean delete(String key, @Nullable Version expected);
     }
+
+    /** The number of times that a removal reads a changed entry again, before it takes a turn or leaves the entry. */
+    private static final int MAX_REREADS = 8;
 
     final Set<String> keys = new Keys();
     final Collection<V> values = new Values();
@@ -128,14 +135,7 @@ final class StoreViews<V> {
         final boolean removeWhere(Predicate<Entry> filter, boolean all) {
             boolean removed = false;
             for (Cursor cursor = new Cursor(); (all || !removed) && cursor.hasNext(); ) {
-                Entry seen = cursor.advance();
-                removed |= filter.test(seen)
-                        && (cursor.tryRemove()
-                                || (hasValues()
-                                        && map.deleteIf(
-                                                seen.key(),
-                                                current -> filter.test(new Entry(
-                                                        seen.key(), current, seen.version(), seen.leaseId())))));
+                removed |= cursor.removeNextIf(filter);
             }
             return removed;
         }
@@ -163,6 +163,33 @@ final class StoreViews<V> {
             @Override
             public void remove() {
                 var unused = tryRemove();
+            }
+
+            /** The filter may write to the map, so it runs inside an update only if the key is contended and it has not written. */
+            boolean removeNextIf(Predicate<Entry> filter) {
+                Entry seen = advance();
+                boolean filterWrites = false;
+                for (int rereads = 0; rereads <= MAX_REREADS; rereads++) {
+                    long writes = stored.ownWrites();
+                    if (!filter.test(seen)) {
+                        return false;
+                    }
+                    filterWrites |= stored.ownWrites() != writes;
+                    current = seen;
+                    if (tryRemove()) {
+                        return true;
+                    }
+                    List<Entry> latest = hasValues() ? map.storedEntry(seen.key()) : List.of();
+                    if (latest.isEmpty()) {
+                        return false;
+                    }
+                    seen = latest.get(0);
+                }
+                Entry last = seen;
+                return !filterWrites
+                        && map.deleteIf(
+                                last.key(),
+                                value -> filter.test(new Entry(last.key(), value, last.version(), last.leaseId())));
             }
 
             boolean tryRemove() {

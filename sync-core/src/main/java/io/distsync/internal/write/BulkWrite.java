@@ -50,7 +50,7 @@ final class BulkWrite<T> {
             String[] keys = table.keySet().toArray(String[]::new);
             Arrays.sort(keys);
             BitSet stored = new BitSet(keys.length);
-            new EntryPages(client, Limits.MAX_PAGE).forEachRemaining(entry -> {
+            new EntryPages(client, Limits.MAX_PAGE, false).forEachRemaining(entry -> {
                 int row = Arrays.binarySearch(keys, entry.key());
                 T value = row < 0 ? null : table.get(keys[row]);
                 if (value == null) {

@@ -7,7 +7,6 @@ import io.distsync.internal.context.EntryCursor;
 import io.distsync.version.Version;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,31 +16,32 @@ final class EntryPages implements EntryCursor {
 
     private final TopicClient<?> client;
     private final int pageSize;
+    private final boolean followsOwnWrites;
     private Iterator<Entry> page = Collections.emptyIterator();
     private @Nullable String lastKey;
     private boolean hasMorePages = true;
 
-    private LocalWrites.@Nullable Iteration iteration;
+    private final Iteration iteration = new Iteration();
 
-    EntryPages(TopicClient<?> client, int pageSize) {
+    EntryPages(TopicClient<?> client, int pageSize, boolean followsOwnWrites) {
+        this.followsOwnWrites = followsOwnWrites;
         this.client = client;
         this.pageSize = pageSize;
     }
 
-    /** Starts to follow the writes of the iterating thread. */
-    EntryPages followingOwnWrites() {
-        iteration = new LocalWrites.Iteration();
-        return this;
+    @Override
+    public Version expectedVersion(Entry entry) {
+        return iteration.expectedVersion(entry);
     }
 
     @Override
-    public Version expectedVersion(Entry entry) {
-        return iteration == null ? entry.version() : iteration.versions.getOrDefault(entry.key(), entry.version());
+    public long ownWrites() {
+        return iteration.writes();
     }
 
     @Override
     public boolean hasNext() {
-        if (iteration != null) {
+        if (followsOwnWrites) {
             client.localWrites().follow(iteration);
         }
         while (!page.hasNext() && hasMorePages) { // A page is empty if many entries have just expired.
@@ -49,13 +49,12 @@ final class EntryPages implements EntryCursor {
             Page next = new PageRead<>(
                             client, range, () -> client.peek(range, CommitSize.PIECE_BYTES), Function.identity())
                     .run();
-            page = next.entries().iterator();
+            iteration.onPage(next);
+            page = next.entries().stream().filter(iteration::includes).toList().iterator();
             hasMorePages = next.more();
-            if (iteration != null) {
-                Map<String, Version> known = iteration.versions;
-                known.keySet().removeIf(key -> !key.equals(lastKey));
-                next.entries().forEach(entry -> known.put(entry.key(), entry.version()));
-            }
+            lastKey = next.entries().isEmpty()
+                    ? lastKey
+                    : next.entries().get(next.entries().size() - 1).key();
         }
         return page.hasNext();
     }
@@ -65,8 +64,6 @@ final class EntryPages implements EntryCursor {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        Entry entry = page.next();
-        lastKey = entry.key();
-        return entry;
+        return iteration.show(page.next());
     }
 }

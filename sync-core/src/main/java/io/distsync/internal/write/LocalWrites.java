@@ -2,33 +2,19 @@ package io.distsync.internal.write;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult.Committed;
 import io.distsync.backend.Mutation;
 import io.distsync.internal.context.RemovalListener;
-import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the iterations and the loads of a map about the writes of their node. It costs a topic without them one read of a field. Thread-safe. */
 final class LocalWrites {
-
-    /** The versions of an iterator's current entry and page, with the later writes of the iterating thread. */
-    static final class Iteration {
-
-        final Map<String, Version> versions = new ConcurrentHashMap<>();
-
-        /** Any thread may call this method. */
-        void onOwnWrite(Change change) {
-            if (!change.isTombstone()) {
-                versions.replace(change.key(), change.version());
-            }
-        }
-    }
 
     /** A thread may abandon any number of iterators. One that drops out keeps the writes of its thread, as it keeps those of others. */
     private static final int MAX_ITERATIONS_PER_THREAD = 8;
@@ -43,7 +29,7 @@ final class LocalWrites {
     void onRemoval(String key) {
         RemovalListener listener = removals;
         if (listener != null) {
-            listener.onRemoval(key);
+            listener.onRemoval(key, read -> true);
         }
     }
 
@@ -54,12 +40,17 @@ final class LocalWrites {
         }
     }
 
-    void onCommitted(Commit commit) {
-        if (removals != null) {
-            for (Mutation mutation : commit.mutations()) {
-                if (mutation instanceof Mutation.Delete delete) {
-                    onRemoval(delete.key());
-                }
+    /** A removal without a change has no position of its own, so a read at the same head may precede it. */
+    void onCommitted(Commit commit, Committed committed) {
+        RemovalListener listener = removals;
+        for (int i = 0; listener != null && i < commit.mutations().size(); i++) {
+            if (commit.mutations().get(i) instanceof Mutation.Delete delete) {
+                Change change = committed.outcome(i);
+                listener.onRemoval(
+                        delete.key(),
+                        read -> change == null
+                                ? !read.isNewerThan(committed.head())
+                                : change.version().isNewerThan(read));
             }
         }
     }
@@ -88,13 +79,15 @@ final class LocalWrites {
         }
     }
 
-    List<Iteration> iterationsOfCallingThread() {
+    /** Returns the receivers of the changes of a write that the calling thread starts. */
+    List<Consumer<Change>> iterationsOfCallingThread() {
         ThreadLocal<Deque<WeakReference<Iteration>>> known = iterations;
         return known == null || known.get().isEmpty()
                 ? List.of()
                 : known.get().stream()
                         .map(WeakReference::get)
                         .filter(Objects::nonNull)
+                        .map(Iteration::onWrite)
                         .toList();
     }
 }
