@@ -56,6 +56,15 @@ class GenericBeansTest {
         }
     }
 
+    interface Entity<E extends Entity<E>> {}
+
+    static class EntityFollower<E extends Entity<E>> extends Receiver {
+        @SyncListener(topic = "prices")
+        void changed(List<E> entities) {
+            received.add(entities);
+        }
+    }
+
     static class PriceFollower extends Follower<Price> {}
 
     static class ListFollower extends Follower<List<Price>> {}
@@ -90,6 +99,13 @@ class GenericBeansTest {
                 ListFollower.class,
                 new ParameterizedTypeReference<Envelope<List<Price>>>() {},
                 new Envelope<>(List.of(TEA)));
+    }
+
+    @Test
+    void openVariableCanHaveARecursiveBound() {
+        application
+                .withBean(EntityFollower.class)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

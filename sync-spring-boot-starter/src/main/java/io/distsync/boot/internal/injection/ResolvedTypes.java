@@ -20,18 +20,28 @@ final class ResolvedTypes {
 
     /** Returns the type without variables. A variable that the class leaves open stays. */
     static Type of(ResolvableType type) {
+        return of(type, List.of());
+    }
+
+    /** @param enclosing ends the descent into a bound such as {@code E extends Entity<E>} */
+    private static Type of(ResolvableType type, List<Type> enclosing) {
         Type declared = type.getType();
-        if (!hasVariable(declared) || type.resolve() == null) {
+        if (!hasVariable(declared) || type.resolve() == null || enclosing.contains(declared)) {
             return declared;
         }
+        List<Type> path = Stream.concat(enclosing.stream(), Stream.of(declared)).toList();
         Class<?> raw = type.toClass();
         if (type.isArray() || !type.hasGenerics()) {
             return raw.isArray() && type.getComponentType().hasGenerics()
-                    ? new ArrayOf(of(type.getComponentType()))
+                    ? new ArrayOf(of(type.getComponentType(), path))
                     : raw;
         }
-        List<Type> arguments =
-                Stream.of(type.getGenerics()).map(ResolvedTypes::of).toList();
+        List<Type> arguments = Stream.of(type.getGenerics())
+                .map(argument -> of(argument, path))
+                .toList();
+        if (declared instanceof TypeVariable<?> && arguments.contains(declared)) {
+            return declared;
+        }
         return arguments.equals(List.of(raw.getTypeParameters())) ? raw : new Parameterized(raw, arguments);
     }
 
