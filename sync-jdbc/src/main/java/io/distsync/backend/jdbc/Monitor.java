@@ -60,6 +60,7 @@ final class Monitor {
     private final Announcer announcer;
     private final Sweeper sweeper;
     private final JdbcTurns turns;
+    private final StandbyWatch standby;
     private final Thread thread = new Thread(this::run, "distsync-jdbc-monitor");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final String probeChannel = "distsync_probe_" + UUID.randomUUID();
@@ -93,6 +94,7 @@ final class Monitor {
         this.announcer = announcer;
         this.sweeper = sweeper;
         this.turns = turns;
+        this.standby = new StandbyWatch(settings);
         thread.setDaemon(true);
     }
 
@@ -115,7 +117,9 @@ final class Monitor {
     }
 
     Map<String, String> details() {
-        return details;
+        Map<String, String> all = new HashMap<>(standby.details());
+        all.putAll(details);
+        return all;
     }
 
     /** Stops the thread. */
@@ -284,6 +288,9 @@ final class Monitor {
         for (String topic : topics) {
             Version head = pulse.heads().getOrDefault(topic, Version.ABSENT);
             feeds.ifFollowed(topic, listening ? feed -> feed.onHeartbeat(head) : feed -> feed.onPolled(head));
+        }
+        if (standby.isDue()) {
+            feeds.setStalled(link.run(standby::stalledTopics));
         }
         if (pulse.needsSweep() && settings.sweeps()) {
             if (withHeads || feeds.isEmpty()) {

@@ -8,9 +8,16 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.distsync.LeaseOptions;
+import io.distsync.MapReplica;
+import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Selection;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
+import io.distsync.cache.CacheMode;
+import io.distsync.cache.SyncCache;
+import io.distsync.cache.SyncCaches;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.postgres.PgBouncer;
@@ -111,6 +118,32 @@ class PostgresAbandonedSessionsTest {
         assertThat(server.log()).doesNotContain("canceling");
         requireStandby("");
         assertRecovers(node);
+    }
+
+    @Test
+    void whileTheStandbyIsAwayANodeThatDoesNotWriteShowsNoExpiredEntryAsCurrentAndTrustsNoCache() {
+        Topic<String> sessions = Topic.of("sessions", String.class);
+        JdbcSyncBackend writer = start(builder(server.port()));
+        SyncService reader = closing(SyncService.using(start(builder(server.port()))));
+        reader.map(sessions).put("ann", "token", LeaseOptions.ttl(Duration.ofHours(1)));
+        MapReplica<String> replica = reader.map(sessions).replica();
+        SyncCache<String, String> cache = closing(SyncCaches.using(reader)).cache("prices", String.class);
+        eventually().until(() -> replica.status().isCurrent() && cache.mode() != CacheMode.LOCAL_ONLY);
+        requireStandby("away");
+
+        assertThat(write(writer)).failsWithin(BOUND);
+        eventually().until(() -> cache.mode() == CacheMode.LOCAL_ONLY);
+        assertThat(reader.backend().info().details().get("problem")).contains(STANDBY);
+        assertThat(replica.status().isCurrent()).isTrue();
+
+        store.execute(
+                "BEGIN; SET LOCAL synchronous_commit = off; UPDATE sync_entry SET deadline = 0 WHERE topic = 'sessions'; COMMIT");
+        eventually().until(() -> !replica.status().isCurrent());
+
+        requireStandby("");
+        eventually().until(() -> replica.status().isCurrent() && replica.size() == 0);
+        eventually().until(() -> cache.mode() != CacheMode.LOCAL_ONLY);
+        assertThat(reader.backend().info().details()).doesNotContainKey("problem");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +142,12 @@ public interface Dialect {
 
     /** Reads the heads of the topics and records that they are in use. Never waits for a lock. */
     Pulse heartbeat(Connection connection, Collection<String> topics) throws SQLException;
+
+    /** Returns the ids of the transactions of all nodes that wait for a standby to confirm their commit. */
+    Set<String> unconfirmedCommits(Connection connection) throws SQLException;
+
+    /** Returns the topics that have an entry whose expiry is due. */
+    Set<String> overdueTopics(Connection connection) throws SQLException;
 
     /**
      * Expires some overdue entries and drops some idle topics, of every prefix.

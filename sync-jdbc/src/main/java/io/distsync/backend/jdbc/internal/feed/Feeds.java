@@ -32,6 +32,7 @@ public final class Feeds {
     private final Executor later;
 
     private volatile State state = State.CONNECTING;
+    private volatile Set<String> stalled = Set.of();
 
     /** @param later runs a task when a notice that is on its way should have arrived */
     public Feeds(Executor later) {
@@ -42,7 +43,7 @@ public final class Feeds {
     public Runnable attach(String topic, Follower follower, TopicFeed.Source source) {
         TopicFeed feed = new TopicFeed(topic, follower, source, interest, later);
         feeds.put(topic, feed);
-        feed.start(() -> state);
+        feed.start(() -> stateOf(topic));
         return () -> feeds.remove(topic, feed);
     }
 
@@ -54,7 +55,19 @@ public final class Feeds {
     /** Reports a state to all followers. Calls must not overlap. */
     public void setState(State next) {
         state = next;
-        feeds.values().forEach(feed -> feed.onState(next));
+        feeds.forEach((topic, feed) -> feed.onState(stateOf(topic)));
+    }
+
+    /** Makes the followers of these topics stale, because the store cannot record changes that are due. Calls must not overlap. */
+    public void setStalled(Set<String> topics) {
+        if (!topics.equals(stalled)) {
+            stalled = topics;
+            setState(state);
+        }
+    }
+
+    private State stateOf(String topic) {
+        return stalled.contains(topic) ? State.DISCONNECTED : state;
     }
 
     public void markUsed(String topic) {

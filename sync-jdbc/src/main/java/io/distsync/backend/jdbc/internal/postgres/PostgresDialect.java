@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -424,6 +425,16 @@ public final class PostgresDialect implements Dialect {
             }
             return facts;
         }
+    }
+
+    @Override
+    public Set<String> unconfirmedCommits(Connection connection) throws SQLException {
+        return PostgresStandby.waitingCommits(connection, PostgresSchema.quote(schema));
+    }
+
+    @Override
+    public Set<String> overdueTopics(Connection connection) throws SQLException {
+        return PostgresStandby.overdueTopics(connection, PostgresSchema.quote(schema));
     }
 
     @Override

@@ -1,0 +1,50 @@
+package io.distsync.backend.jdbc;
+
+import io.distsync.backend.jdbc.internal.JdbcSettings;
+import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.internal.service.TopicCacheStore;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Notices that the synchronous standby is away, because a commit of any node waits for it throughout a heartbeat. No expiry and
+ * no eviction can then reach this node. The checks must not overlap.
+ */
+final class StandbyWatch {
+
+    private final JdbcSettings settings;
+
+    private volatile Set<String> waiting = Set.of();
+    private volatile long lastCheckNanos = System.nanoTime();
+    private volatile boolean away;
+
+    StandbyWatch(JdbcSettings settings) {
+        this.settings = settings;
+    }
+
+    boolean isDue() {
+        return System.nanoTime() - lastCheckNanos >= settings.heartbeat().toNanos();
+    }
+
+    /** Reads the topics that cannot be current. */
+    Set<String> stalledTopics(Dialect dialect, Connection connection) throws SQLException {
+        Set<String> before = waiting;
+        waiting = dialect.unconfirmedCommits(connection);
+        lastCheckNanos = System.nanoTime();
+        away = !Collections.disjoint(before, waiting);
+        Set<String> stalled = new HashSet<>();
+        if (away) {
+            stalled.addAll(dialect.overdueTopics(connection));
+            stalled.add(settings.stored(TopicCacheStore.TOPIC.name()));
+        }
+        return stalled;
+    }
+
+    Map<String, String> details() {
+        return away ? Map.of("problem", "commits are waiting for the synchronous standby") : Map.of();
+    }
+}
