@@ -15,6 +15,7 @@ import io.distsync.version.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +78,21 @@ class RaftStartupTest {
             assertThat(value(node, "key")).isEqualTo("1");
         }
         assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler())).doesNotContain("ratis");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void onlyTheOwnerCanReadANewDirectoryOrTheLogInAGivenOne() throws IOException {
+        Path created = cluster.directory("created");
+        Path given = Files.createDirectories(cluster.directory("given"));
+
+        RaftSyncBackend.builder(created).build().close();
+        RaftSyncBackend.builder(given).build().close();
+
+        for (Path directory : List.of(created, given.resolve("ratis"))) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
+                    .isEqualTo("rwx------");
+        }
     }
 
     @Test

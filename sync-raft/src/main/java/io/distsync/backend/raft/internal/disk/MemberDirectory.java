@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ public final class MemberDirectory implements AutoCloseable {
 
     public static MemberDirectory open(Settings settings) throws IOException {
         Path given = settings.directory();
-        Path path = (Files.isDirectory(given) ? given : Files.createDirectories(given)).toRealPath();
+        Path path = (Files.isDirectory(given) ? given : createPrivate(given)).toRealPath();
         if (!OPEN.add(path)) {
             throw locked(path);
         }
@@ -62,6 +63,15 @@ public final class MemberDirectory implements AutoCloseable {
             directory.close();
             throw e;
         }
+    }
+
+    /** Creates a directory that only its owner can enter. */
+    private static Path createPrivate(Path directory) throws IOException {
+        Files.createDirectories(directory.toAbsolutePath().resolve("..").normalize());
+        return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
+                : Files.createDirectories(directory);
     }
 
     /**
@@ -164,6 +174,7 @@ public final class MemberDirectory implements AutoCloseable {
     /** Binds the directory to a cluster. The log directory comes first, so its later absence proves a loss. */
     public void join(FormedCluster cluster) throws IOException {
         FileUtils.deleteFully(path.resolve(RATIS));
+        createPrivate(path.resolve(RATIS)); // A mounted directory keeps its permissions.
         Files.createDirectories(cluster.storage(path).resolve(LOG));
         DurableFiles.forceAll(path.resolve(RATIS));
         save(identity.withCluster(cluster));
