@@ -36,6 +36,7 @@ class RedisDetailsTest {
             server.await("state=online", "INFO", "replication");
             try (SyncBackend backend = connect(server.uri())) {
                 assertThat(backend.info().details()).containsEntry("replicas", "1");
+                server.call("CONFIG", "SET", "maxmemory", "64mb");
                 server.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
                 server.call("CONFIG", "SET", "appendfsync", "no");
                 replica.kill();
@@ -49,6 +50,25 @@ class RedisDetailsTest {
                         .containsEntry("durability", "append-only file, appendfsync no")
                         .containsEntry("replicas", "0");
                 assertThat(warnings.containing("may evict")).hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void onlyANewNodeRefusesAServerThatEvictsState() {
+        try (RedisServer server = RedisServer.start(Durability.NONE, "maxmemory 64mb");
+                SyncBackend running = connect(server.uri())) {
+            server.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu");
+            server.call("CLIENT", "KILL", "TYPE", "normal");
+
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(running.read("topic", Selection.none())).succeedsWithin(BOUND));
+            try (SyncBackend added = RedisSyncBackend.builder(server.uri()).build()) {
+                assertThat(added.read("topic", Selection.none()))
+                        .failsWithin(BOUND)
+                        .withThrowableThat()
+                        .withMessageContainingAll("allkeys-lfu", "noeviction", "sync.redis.allow-eviction");
             }
         }
     }

@@ -252,13 +252,15 @@ public record SyncProperties(
      *     Requires sync.redis.allow-undetected-failovers.
      * @param allowUndetectedFailovers Whether to accept a Redis that hides its restarts and failovers. If it loses writes, a lock
      *     can then end early, a fencing token can repeat, and an evicted cache entry can return.
+     * @param allowEviction Whether to accept a Redis with maxmemory and an allkeys policy, which can evict any state or lock.
      */
     public record Redis(
             @DefaultValue("0") int replicas,
             @DefaultValue("500ms") Duration replicaTimeout,
             @DefaultValue("30s") Duration startTimeout,
             @DefaultValue("false") boolean sharded,
-            @DefaultValue("false") boolean allowUndetectedFailovers) {
+            @DefaultValue("false") boolean allowUndetectedFailovers,
+            @DefaultValue("false") boolean allowEviction) {
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Redis {

@@ -42,7 +42,8 @@ class SyncPropertiesTest {
                         new SyncProperties.Health(Duration.ofSeconds(10)),
                         new SyncProperties.Metrics(100),
                         new SyncProperties.Observation(null),
-                        new SyncProperties.Redis(0, Duration.ofMillis(500), Duration.ofSeconds(30), false, false),
+                        new SyncProperties.Redis(
+                                0, Duration.ofMillis(500), Duration.ofSeconds(30), false, false, false),
                         new SyncProperties.Kafka(
                                 true,
                                 6,

@@ -205,6 +205,9 @@ public final class DerivedRedisClient implements AutoCloseable {
             builder.waitForReplicas(
                     properties.redis().replicas(), properties.redis().replicaTimeout());
         }
+        if (properties.redis().allowEviction()) {
+            builder.allowEviction();
+        }
         return builder.prefix(properties.prefix())
                 .heartbeat(properties.heartbeat())
                 .sweep(properties.lease().sweep())

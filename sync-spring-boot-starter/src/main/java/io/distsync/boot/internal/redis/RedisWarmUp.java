@@ -6,6 +6,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.ConnectionWait;
 import io.distsync.boot.internal.StoreOrigin;
@@ -22,12 +23,14 @@ import org.springframework.core.NativeDetector;
 
 /**
  * Loads the code of an update and waits for the first connection to Redis, so that neither counts against the timeout of
- * the first call. It runs before listeners and web servers start, and writes nothing to Redis.
+ * the first call. It runs before listeners and web servers start, and writes nothing to Redis. It fails the start if the
+ * backend has refused a server that evicts state.
  */
 public final class RedisWarmUp implements SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(RedisWarmUp.class);
     private static final String TOPIC = "distsync-warm-up";
+    private static final String ALLOW_EVICTION = "sync.redis.allow-eviction";
     private static final double STARVED_SLOWDOWN = 4;
 
     record Sample(long count, String text) {}
@@ -55,11 +58,19 @@ public final class RedisWarmUp implements SmartInitializingSingleton {
         if (timeout.isZero() || NativeDetector.inNativeImage()) {
             return; // A native image loads no classes.
         }
+        String problem = "";
         try {
             warmUp();
+            problem = backend.get().info().details().getOrDefault("problem", "");
         } catch (RuntimeException | LinkageError e) {
             // For example, the backend is a mock, or the runtime lacks the module java.management.
             log.debug("Skipped the warm-up", e);
+        }
+        if (problem.contains(ALLOW_EVICTION)) {
+            throw new SyncConfigurationException(
+                    "Redis has maxmemory and an allkeys policy, so other keys can evict shared state and locks.",
+                    "Set its maxmemory-policy to noeviction or volatile-lru. To accept the loss, set " + ALLOW_EVICTION
+                            + "=true.");
         }
     }
 

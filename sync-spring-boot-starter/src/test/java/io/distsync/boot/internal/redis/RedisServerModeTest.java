@@ -4,9 +4,6 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -43,7 +40,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
@@ -403,18 +399,18 @@ class RedisServerModeTest {
     }
 
     @Test
-    void unsafeEvictionPolicyLogsWarning() {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.distsync.backend.redis");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
+    void serverThatEvictsStateFailsTheStartUnlessThatIsAccepted() {
         try (RedisServer server = RedisServer.start(Durability.NONE, "maxmemory-policy allkeys-lru")) {
             on(server).run(RedisServerModeTest::increment);
-            assertThat(log.list)
-                    .extracting(ILoggingEvent::getFormattedMessage)
-                    .anyMatch(message -> message.contains("allkeys-lru") && message.contains("noeviction"));
-        } finally {
-            logger.detachAppender(log);
+            server.call("CONFIG", "SET", "maxmemory", "64mb");
+
+            on(server).run(context -> assertThat(context).getFailure().hasMessageContaining("can evict shared state"));
+            on(server).withPropertyValues("sync.redis.allow-eviction=true").run(context -> {
+                var sync = context.getBean(SyncService.class);
+                assertThat(sync.send(Topic.of("accepted", String.class), "value")
+                                .present())
+                        .isTrue();
+            });
         }
     }
 

@@ -161,7 +161,17 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
 
     /** Returns whether the server may evict keys without a time to live when its memory is full. */
     boolean evictsState() {
-        return fields.getOrDefault("maxmemory_policy", "noeviction").startsWith("allkeys-");
+        return fields.getOrDefault("maxmemory_policy", "noeviction").startsWith("allkeys-")
+                && !"0".equals(fields.get("maxmemory"));
+    }
+
+    void requireNoEviction() {
+        if (evictsState()) {
+            throw new RejectedException(
+                    "its maxmemory-policy " + fields.get("maxmemory_policy") + " can evict shared state and locks."
+                            + " Set the policy to noeviction or volatile-lru; to accept the loss, set sync.redis.allow-eviction=true, or call"
+                            + " allowEviction() on the builder");
+        }
     }
 
     boolean hasAppendOnlyFile() {

@@ -2,6 +2,7 @@ package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.internal.concurrent.Backoff;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The connection settings that all servers of a backend share.
@@ -10,6 +11,7 @@ import java.time.Duration;
  * @param replicas the number of Redis replicas that must confirm a commit, or 0
  * @param clustered whether the keys are sharded, by a Redis Cluster or behind a proxy
  * @param holdsState whether the servers hold topics, and not only caches
+ * @param acceptsEviction whether a server may evict state. The first session sets it, so that nothing stops a running node
  */
 public record ServerSettings(
         Duration heartbeat,
@@ -18,7 +20,8 @@ public record ServerSettings(
         Duration replicaTimeout,
         boolean clustered,
         IdentityRule identity,
-        boolean holdsState) {
+        boolean holdsState,
+        AtomicBoolean acceptsEviction) {
 
     /** The number of missed heartbeats that ends a session. A single miss may only mean that this process is slow. */
     public static final int MAX_MISSED_HEARTBEATS = 2;
@@ -26,7 +29,8 @@ public record ServerSettings(
     public static final Backoff RECONNECT_BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
     public ServerSettings forCachesOnly() {
-        return new ServerSettings(heartbeat, connectTimeout, 0, replicaTimeout, clustered, identity, false);
+        return new ServerSettings(
+                heartbeat, connectTimeout, 0, replicaTimeout, clustered, identity, false, new AtomicBoolean(true));
     }
 
     /** Returns the time within which heartbeats detect a silent connection. */

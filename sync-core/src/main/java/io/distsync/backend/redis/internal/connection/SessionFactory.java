@@ -163,6 +163,10 @@ public final class SessionFactory {
             ServerInfo reported) {
         return withFsyncSetting(commands.async(), reported).thenCompose(info -> {
             info.requireUsable(settings.clustered());
+            if (!settings.acceptsEviction().get()) {
+                info.requireNoEviction();
+                settings.acceptsEviction().set(true);
+            }
             Map<Kind, Script> texts = scripts.forIncarnation(info.incarnation(), info.former());
             return loadMissing(commands.async(), info, List.copyOf(texts.values()))
                     .thenApply(loaded -> new Session(commands, channels, confirmations, info, texts));

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,8 +39,8 @@ class SessionManagerTest extends RedisTestCase {
 
     @BeforeEach
     void create() {
-        ServerSettings settings =
-                new ServerSettings(CALL_TIMEOUT, CALL_TIMEOUT, 0, CALL_TIMEOUT, false, IdentityRule.REQUIRED, true);
+        ServerSettings settings = new ServerSettings(
+                CALL_TIMEOUT, CALL_TIMEOUT, 0, CALL_TIMEOUT, false, IdentityRule.REQUIRED, true, new AtomicBoolean());
         ServerCheck check = new ServerCheck("", "watch:", Sharding.NONE, false, false);
         Scripts scripts = new Scripts("", "watch:", false, 0, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
