@@ -184,9 +184,14 @@ public final class Topic<T> {
         return options;
     }
 
+    /** Returns whether {@link #withRetention} has set the retention. */
+    public boolean hasOwnRetention() {
+        return hasOwnRetention;
+    }
+
     /** Applies the service's default retention, unless the topic sets its own. */
-    Topic<T> withDefaultRetention(TopicOptions.Retention retention) {
-        return hasOwnRetention || options.retention().equals(retention)
+    Topic<T> withDefaultRetention(TopicOptions.@Nullable Retention retention) {
+        return retention == null || hasOwnRetention || options.retention().equals(retention)
                 ? this
                 : new Topic<>(
                         name, type, initial, conflated, functionsOnAnyThread, options.withRetention(retention), false);

@@ -21,7 +21,7 @@ import org.springframework.util.unit.DataSize;
  * @param heartbeat Interval between checks of the connection and the server's identity. An unresponsive server is
  *     detected within three intervals. From 10ms to 1m. Not used in local mode.
  * @param retention Default number of changes that the log of a topic keeps, so that disconnected subscribers can catch
- *     up. At least 256.
+ *     up. At least 256. If not set, a log keeps 1000 changes, or 256 if its values average more than 32 kB.
  * @param maxPayloadSize Maximum payload size of a commit. From 1KB to 512MB, at most 64MB in PostgreSQL mode, and
  *     at most 8MB in Raft mode.
  * @param maxConflicts Maximum number of conflicts with other writers before an operation fails. At least 1.
@@ -34,7 +34,7 @@ public record SyncProperties(
         @DefaultValue("") String prefix,
         @DefaultValue("5s") Duration timeout,
         @DefaultValue("1s") Duration heartbeat,
-        @DefaultValue("1000") long retention,
+        @Nullable Long retention,
         @DefaultValue("1MB") DataSize maxPayloadSize,
         @DefaultValue("1000") int maxConflicts,
         @DefaultValue("10s") Duration shutdownGrace,
@@ -63,7 +63,9 @@ public record SyncProperties(
         requirePrefix(prefix);
         requireRange("sync.timeout", timeout, Duration.ofMillis(1), Duration.ofDays(1));
         requireRange("sync.heartbeat", heartbeat, Duration.ofMillis(10), Duration.ofMinutes(1));
-        requireAtLeast("sync.retention", retention, Limits.MAX_MUTATIONS);
+        if (retention != null) {
+            requireAtLeast("sync.retention", retention, Limits.MAX_MUTATIONS);
+        }
         if (maxPayloadSize.compareTo(MIN_PAYLOAD) < 0 || maxPayloadSize.compareTo(MAX_PAYLOAD) > 0) {
             throw new InvalidSyncPropertyException(
                     "sync.max-payload-size", maxPayloadSize, "must be from 1KB to 512MB");

@@ -22,7 +22,6 @@ class ConfigurationMetadataTest {
             Map.entry("sync.prefix", ""),
             Map.entry("sync.timeout", "5s"),
             Map.entry("sync.heartbeat", "1s"),
-            Map.entry("sync.retention", "1000"),
             Map.entry("sync.max-payload-size", "1MB"),
             Map.entry("sync.max-conflicts", "1000"),
             Map.entry("sync.shutdown-grace", "10s"),

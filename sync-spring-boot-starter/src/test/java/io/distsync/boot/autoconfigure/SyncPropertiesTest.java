@@ -26,7 +26,7 @@ class SyncPropertiesTest {
                         "",
                         Duration.ofSeconds(5),
                         Duration.ofSeconds(1),
-                        1_000,
+                        null,
                         DataSize.ofMegabytes(1),
                         1_000,
                         Duration.ofSeconds(10),

@@ -1,0 +1,66 @@
+package io.distsync.internal.write;
+
+import org.jspecify.annotations.Nullable;
+import io.distsync.version.Limits;
+import io.distsync.internal.backend.HeldForm;
+import io.distsync.internal.value.Weight;
+import io.distsync.backend.Payload;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.TopicOptions;
+import io.distsync.Topic;
+import java.util.List;
+
+/**
+ * Shortens the log of a topic with large values, unless the application has set a retention. A moving mean of samples decides.
+ * Only the combiner uses this class.
+ */
+final class LogRetention {
+
+    private static final int LARGE_BYTES = 32_000;
+
+    /** The log stays short down to this mean, so that mixed sizes cannot make the choice flap. */
+    private static final int SMALL_BYTES = 2_000;
+
+    /** A sample counts at most this much, so that a single write cannot decide. */
+    private static final int MAX_SAMPLE_BYTES = 8 * LARGE_BYTES;
+
+    private static final int SAMPLES = 16;
+
+    private final TopicOptions declared;
+    private final boolean adapts;
+    private TopicOptions options;
+    private long meanBytes;
+    private int untilSample;
+
+    LogRetention(TopicClient<?> client) {
+        Topic<?> topic = client.format().topic();
+        declared = topic.options();
+        adapts = declared.logPayloads()
+                && !topic.hasOwnRetention()
+                && client.context().settings().retention() == null;
+        options = declared;
+    }
+
+    /** Returns the options for a commit of these mutations. */
+    TopicOptions optionsFor(List<Mutation> mutations) {
+        for (int i = 0; adapts && i < mutations.size(); i++) {
+            if (--untilSample < 0) {
+                sample(mutations.get(i).payload());
+            }
+        }
+        return options;
+    }
+
+    /** Weighing an object of local mode takes time, so small values are sampled rarely. Prime periods follow no rhythm of the writes. */
+    private void sample(@Nullable Payload payload) {
+        int bytes =
+                payload == null ? 0 : payload.knownSize() > 0 ? payload.knownSize() : Weight.of(HeldForm.of(payload));
+        meanBytes += (Math.min(bytes, MAX_SAMPLE_BYTES) - meanBytes) / SAMPLES;
+        untilSample = (meanBytes < SMALL_BYTES ? 31 : 7) - 1;
+        if (meanBytes > LARGE_BYTES && options.equals(declared)) {
+            options = declared.withRetention(TopicOptions.Retention.changes(Limits.MAX_MUTATIONS));
+        } else if (meanBytes < SMALL_BYTES) {
+            options = declared;
+        }
+    }
+}
