@@ -45,13 +45,7 @@ public final class TopicOwner {
         SHARED_METERS,
 
         /** The reset between tests keeps the topics. Use it if the running application depends on their entries. */
-        KEPT_ON_RESET,
-
-        /** A write coordinates nodes, so it warns about a missing {@code sync.mode} even in a topic of the library. */
-        COORDINATES_BY_WRITING,
-
-        /** A subscription expects the writes of other processes. The same warning does not depend on this trait. */
-        COORDINATES_BY_FOLLOWING;
+        KEPT_ON_RESET;
 
         /** Returns whether the topic has an owner that has declared this trait. */
         public boolean appliesTo(String topic) {

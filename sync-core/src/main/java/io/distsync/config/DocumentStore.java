@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentStore implements AutoCloseable {
 
-    private static final TopicOwner OWNER = TopicOwner.declare("config:", Trait.COORDINATES_BY_FOLLOWING);
+    private static final TopicOwner OWNER = TopicOwner.declare("config:");
 
     private static final String CURRENT = "current/";
 

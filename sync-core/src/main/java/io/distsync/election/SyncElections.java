@@ -53,7 +53,7 @@ public final class SyncElections implements AutoCloseable {
      */
 
     private static final TopicOwner OWNER = TopicPriority.COORDINATION.declareOwner(
-            "election:", Trait.UNTRACED, Trait.KEPT_ON_RESET, Trait.COORDINATES_BY_WRITING);
+            "election:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private static final Logger log = LoggerFactory.getLogger(SyncElections.class);
 

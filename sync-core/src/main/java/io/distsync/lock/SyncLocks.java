@@ -50,7 +50,7 @@ public final class SyncLocks implements AutoCloseable {
      */
 
     private static final TopicOwner OWNER = TopicPriority.QUEUE.declareOwner(
-            "lock:", Trait.UNTRACED, Trait.SHARED_METERS, Trait.COORDINATES_BY_WRITING);
+            "lock:", Trait.UNTRACED, Trait.SHARED_METERS);
 
     /**
      * The idle time after which the store may drop the topic of a free lock. It is short because an application may use

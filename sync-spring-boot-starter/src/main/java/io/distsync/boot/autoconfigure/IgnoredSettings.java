@@ -32,6 +32,8 @@ import org.springframework.util.StringUtils;
  */
 final class IgnoredSettings {
 
+    static final String NO_MODE = "sync.mode is not set";
+
     /** The settings that need a library. */
     static final List<Library> LIBRARIES = List.of(
             new Library(
@@ -147,7 +149,7 @@ final class IgnoredSettings {
                 .anyMatch(context.getEnvironment()::containsProperty);
         boolean isModeSet = ModeProviders.isSet(context.getEnvironment());
         boolean isReplaced = !isStarter && !appliesProperties();
-        String otherMode = isModeSet ? "sync.mode is " + mode.name() : "sync.mode is not set";
+        String otherMode = isModeSet ? "sync.mode is " + mode.name() : NO_MODE;
         String ownBean = ownBean();
         Stream<Rule> modes = modeNames.stream().map(name -> new Rule(isUnused(name), name, otherMode));
         Stream<Rule> parts = Stream.of(

@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
+import java.util.Map;
+import java.util.List;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.internal.log.LogEvent;
@@ -28,13 +30,15 @@ final class StartupReport implements SmartInitializingSingleton {
         }
         StoreOrigin origin = StoreOrigin.of(context.getBeanFactory());
         SyncModeProvider mode = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader());
-        LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin, mode));
-        JsonLibraryCheck.run(context.getClassLoader());
-        if (origin != StoreOrigin.TEST) {
-            new IgnoredSettings(context, origin, mode)
-                    .byReason()
-                    .forEach((reason, names) -> reportIgnored(String.join(", ", names), reason));
+        Map<String, List<String>> ignored = origin == StoreOrigin.TEST ? Map.of() : new IgnoredSettings(context, origin, mode).byReason();
+        boolean lacksMode = origin == StoreOrigin.STARTER && !ModeProviders.isSet(context.getEnvironment());
+        if (lacksMode) {
+            MissingModeCheck.run(context, ignored.getOrDefault(IgnoredSettings.NO_MODE, List.of()));
         }
+        String caveat = lacksMode ? ". No other instance shares this state, because sync.mode is not set" : "";
+        LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin, mode) + caveat);
+        JsonLibraryCheck.run(context.getClassLoader());
+        ignored.forEach((reason, names) -> reportIgnored(String.join(", ", names), reason));
         SuspectSettings.checkBound(context);
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,7 +66,7 @@ import org.springframework.util.ClassUtils;
 @ExtendWith(OutputCaptureExtension.class)
 class StartupReportTest {
 
-    private static final String NO_MODE = "because sync.mode is not set. Each instance";
+    private static final String NO_MODE = "because sync.mode is not set";
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -75,6 +76,10 @@ class StartupReportTest {
                     SyncLockAutoConfiguration.class,
                     SyncRegistrationAutoConfiguration.class,
                     SyncShardsAutoConfiguration.class));
+
+    private final ApplicationContextRunner withoutMode = runner.withPropertyValues("sync.mode=", "spring.main.cloud-platform=none")
+            .withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
+            .withClassLoader(new FilteredClassLoader("io.distsync.backend.raft"));
 
     private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
 
@@ -117,50 +122,8 @@ class StartupReportTest {
         assertThat(ignored(output)).containsExactly("sync.kafka.partitions, because sync.mode is redis");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"annotation", "lock", "semaphore", "election", "shards", "shedlock", "integration"})
-    void firstUseWithoutAModeWarnsOnce(String recipe, CapturedOutput output) {
-        runner.withBean(Job.class).run(context -> {
-            assertThat(output).doesNotContain(NO_MODE);
-            use(recipe, context);
-            eventually().until(() -> output.getAll().contains(NO_MODE));
-        });
 
-        assertThat(output.getAll()).containsOnlyOnce(NO_MODE);
-    }
 
-    @Test
-    void eachKindOfTopicWarnsOnceWithoutAMode(CapturedOutput output) {
-        runner.run(context -> {
-            SyncService service = context.getBean(SyncService.class);
-            for (String name : List.of("a", "b")) {
-                service.fetchLatest(Topic.of(name, String.class));
-                context.getBean(SyncCounters.class).counter(name).add(1);
-                context.getBean(SyncLocks.class)
-                        .tryLock(name, Duration.ZERO)
-                        .orElseThrow()
-                        .close();
-                try (EventStore<AppState> events = EventStore.open(
-                        service, name, EventTypes.of(AppState.class).with("state", AppState.class))) {
-                    events.append("stream", Expected.any(), List.of(new AppState(1, "")));
-                }
-            }
-        });
-
-        assertThat(output.getAll()
-                        .lines()
-                        .filter(line -> line.contains(NO_MODE))
-                        .map(line -> line.split("'", -1)[1]))
-                .containsExactly("a", "counter:a", "lock:a", "events:a");
-    }
-
-    @Test
-    void registrationWithoutAModeWarns(CapturedOutput output) {
-        runner.run(context -> {
-            context.getBean(SyncRegistry.class).register(ServiceInstance.of("shop", "127.0.0.1", 80));
-            eventually().until(() -> output.getAll().contains(NO_MODE));
-        });
-    }
 
     @Test
     void nameGeneratorOfTheApplicationDoesNotHideTheStore(CapturedOutput output) {
@@ -191,13 +154,51 @@ class StartupReportTest {
     }
 
     @Test
-    void chosenStoreCausesNoWarningAboutTheMode(CapturedOutput output) {
+    void applicationWithoutAModeOrASignOfOtherInstancesStartsLocalMode(CapturedOutput output) {
+        withoutMode.run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output.getAll()).containsOnlyOnce(NO_MODE).contains("Using mode local");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "spring.data.redis.host=cache, spring.data.redis.host is set",
+        "spring.data.redis.url=redis://127.0.0.1:1, spring.data.redis.url is set",
+        "spring.data.redis.cluster.nodes[0]=127.0.0.1:1, spring.data.redis.cluster.nodes is set",
+        "sync.prefix=shop:, sync.prefix is set",
+        "sync.raft.name=a, sync.raft.name is set",
+        "sync.kafka.partitions=3, sync.kafka.partitions is set",
+        "spring.main.cloud-platform=kubernetes, runs on KUBERNETES"
+    })
+    void signOfOtherInstancesFailsTheStartWithoutAMode(String setting, String sign) {
+        assertNeedsMode(withoutMode.withPropertyValues(setting), sign);
+    }
+
+    @Test
+    void moduleOfAModeOrOwnRedisFactoryFailsTheStartWithoutAMode() {
+        assertNeedsMode(runner.withPropertyValues("sync.mode="), "sync-raft is on the class path");
+        assertNeedsMode(withoutMode.withBean("sessions", LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1)), "'sessions'");
+    }
+
+    private static void assertNeedsMode(ApplicationContextRunner application, String sign) {
+        application.run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContaining(sign)
+                .isInstanceOfSatisfying(
+                        SyncConfigurationException.class,
+                        failure -> assertThat(failure.action()).contains("redis", "kafka", "jdbc", "raft", "local")));
+    }
+
+    @Test
+    void chosenStoreNeedsNoMode(CapturedOutput output) {
+        ApplicationContextRunner deployed = runner.withPropertyValues("sync.mode=", "spring.data.redis.host=cache");
         Stream.of(
-                        runner.withPropertyValues("sync.mode=local"),
-                        runner.withBean(SyncBackend.class, LocalSyncBackend::create),
-                        runner.withConfiguration(AutoConfigurations.of(SyncTestAutoConfiguration.class))
+                        deployed.withPropertyValues("sync.mode=local"),
+                        deployed.withPropertyValues("sync.enabled=false"),
+                        deployed.withBean(SyncBackend.class, LocalSyncBackend::create),
+                        deployed.withConfiguration(AutoConfigurations.of(SyncTestAutoConfiguration.class))
                                 .withPropertyValues("sync.prefix=shop:", "sync.redis.replicas=1"))
-                .forEach(each -> each.run(context -> use("lock", context)));
+                .forEach(each -> each.run(context -> assertThat(context).hasNotFailed()));
 
         assertThat(output).doesNotContain(NO_MODE, "Ignoring");
     }
@@ -207,12 +208,11 @@ class StartupReportTest {
         "sync.mod=redis, distsync has no such setting",
         "sync.lock.leese=1s, distsync has no such setting",
         "sync.shards.groups.tenants.wieght=2, distsync has no such setting",
-        "sync.prefix=shop:, sync.mode is not set",
         "sync.streams.max-age=5m, the application is not a web application",
-        "sync.heartbeat=2s, sync.mode is not set",
-        "sync.redis.replicas=1, sync.mode is not set",
-        "sync.raft.name=a, sync.mode is not set",
-        "sync.circuit-breaker.open-after=1s, sync.mode is not set",
+        "sync.heartbeat=2s, sync.mode is local",
+        "sync.redis.replicas=1, sync.mode is local",
+        "sync.raft.name=a, sync.mode is local",
+        "sync.circuit-breaker.open-after=1s, sync.mode is local",
         "sync.config.cache-file=file, spring.config.import has no sync: location",
         "sync.registry.weight=2, the application does not register itself",
         "sync.cache.defaults.time-to-live=1m, near caches are not the provider"
