@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.Commit;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
+/** Tests the calls of {@code asMap()} whose replies are lost or late. */
 class ReconnectedWritesTest {
 
     private static final Topic<String> TOPIC = Topic.of("names", String.class);
@@ -41,6 +43,33 @@ class ReconnectedWritesTest {
 
             assertThat(breaks).isFalse();
             assertThat(names).isEqualTo(Map.of("ada", "new", "bob", "Bob"));
+        }
+    }
+
+    @Test
+    void loadThatHasSeenARemovalIsStoredAlthoughTheReplyOfTheRemovalIsLate() {
+        CompletableFuture<Void> replies = new CompletableFuture<>();
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                SimulatedConnection connection = new SimulatedConnection(store, Duration.ZERO);
+                SyncService other = SyncService.using(connection);
+                SyncService node = SyncService.using(new ForwardingSyncBackend(connection) {
+                    @Override
+                    public CompletionStage<CommitResult> commit(Commit commit) {
+                        return super.commit(commit).thenCombine(replies, (reply, released) -> reply);
+                    }
+                })) {
+            other.map(TOPIC).put("ada", "old");
+            ConcurrentMap<String, String> names = node.map(TOPIC).asMap();
+            var removal = node.map(TOPIC).removeAsync("ada");
+            eventually().until(() -> other.map(TOPIC).get("ada").isEmpty());
+
+            names.computeIfAbsent("ada", key -> {
+                replies.complete(null);
+                assertThat(removal).succeedsWithin(BOUND);
+                return "new";
+            });
+
+            assertThat(names).containsEntry("ada", "new");
         }
     }
 

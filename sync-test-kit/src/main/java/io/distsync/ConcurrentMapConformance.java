@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.Spliterator;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -33,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -480,6 +483,54 @@ abstract class ConcurrentMapConformance {
         map.remove("b");
 
         assertThat(List.copyOf(map.values())).hasSize(1);
+    }
+
+    @Test
+    @DisplayName("F59: without a good value, a view fails each call that would return it, and counts the entry")
+    void undecodableEntryOfANewView() {
+        SyncMap<Basket> stored = open(Basket.class);
+        stored.put("good", Basket.of("tea"));
+        nodes().storeBytes(stored.topic(), "broken", new byte[] {'{'});
+        MapReplica<Basket> replica = stored.replica();
+        DistributedSync<Basket> handle = stored.sync("broken");
+
+        Stream.<Callable<?>>of(
+                        handle::get,
+                        () -> replica.get("broken"),
+                        replica::entries,
+                        () -> List.copyOf(replica.asMap().values()))
+                .forEach(call -> assertThatThrownBy(call::call).isInstanceOf(UndecodableStateException.class));
+        assertThat(stored.readAllAsync(""))
+                .failsWithin(BOUND)
+                .withThrowableThat()
+                .withCauseInstanceOf(UndecodableStateException.class);
+        assertThat(replica.get("good")).isPresent();
+        assertThat(replica.size()).isEqualTo(2);
+        assertThat(replica.asMap().keySet()).containsExactly("broken", "good");
+        assertThat(replica.asMap().containsKey("broken")).isTrue();
+
+        stored.remove("broken");
+        assertThat(handle.versioned().present()).isFalse();
+        assertThat(replica.entries()).containsOnlyKeys("good");
+    }
+
+    @Test
+    @DisplayName("S45: a stream of the keys or values of a replica shows one moment")
+    void replicaStreamsOneMoment() {
+        SyncMap<String> stored = open(String.class);
+        stored.put("a", "a");
+        Map<String, String> replica = stored.replica().asMap();
+
+        for (Collection<String> view : List.of(replica.keySet(), replica.values())) {
+            Spliterator<String> elements = view.spliterator();
+            long size = elements.getExactSizeIfKnown();
+            stored.put("key" + size, "later");
+
+            assertThat(StreamSupport.stream(elements, false).toList()).hasSize((int) size);
+        }
+        Spliterator<String> values = replica.values().spliterator();
+        stored.remove("a");
+        assertThat(StreamSupport.stream(values, false)).contains("a");
     }
 
     @Test

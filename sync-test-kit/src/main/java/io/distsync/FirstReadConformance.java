@@ -3,6 +3,7 @@ package io.distsync;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.ChangeListener;
 import io.distsync.backend.ForwardingSyncBackend;
@@ -23,6 +24,8 @@ import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
+import io.distsync.error.NotAppliedException;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.event.Accounts;
 import io.distsync.event.EventStore;
 import io.distsync.event.Expected;
@@ -34,6 +37,7 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.registry.balance.Balancer;
+import io.distsync.registry.balance.JobCounts;
 import io.distsync.registry.balance.LoadBalancer;
 import io.distsync.shard.ShardGroup;
 import io.distsync.shard.ShardListener;
@@ -43,6 +47,7 @@ import io.distsync.shard.SyncShards;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -221,7 +226,7 @@ public abstract class FirstReadConformance extends RecipeConformance {
                     MemoryReadModel.of(() -> 0L, (state, event) -> self.join().get() + 1);
             self.complete(count::state);
             Projection projection = here.projection("count", count);
-            assertThat(count.state()).as("before the start").isZero();
+            assertThatThrownBy(count::state).as("before the start").isInstanceOf(NotAppliedException.class);
             projection.start(elections);
             assertThat(here.projection("sum", Accounts.sum(reader, name, Accounts.Event::amount))
                             .start(elections)
@@ -248,7 +253,7 @@ public abstract class FirstReadConformance extends RecipeConformance {
             MemoryReadModel<Accounts.Event, Long> model = MemoryReadModel.of(
                     () -> 0L, (state, event) -> 1 / event.data().amount());
             here.projection("memory", model, FailurePolicy.STOP, Duration.ZERO).start(elections);
-            assertThat(model.state()).isZero();
+            assertThatThrownBy(model::state).hasMessageContaining("has failed");
 
             Projection owner = there.projection(
                             "sum",
@@ -324,7 +329,57 @@ public abstract class FirstReadConformance extends RecipeConformance {
                     start(config.watch(ConfigSnapshot.empty(List.of()), snapshot -> snapshot)));
             assertThat(reads).noneMatch(CompletableFuture::isDone);
         }
-        assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(BOUND));
+        assertThat(reads)
+                .allSatisfy(read -> assertThat(read)
+                        .failsWithin(BOUND)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(ServiceClosedException.class));
+    }
+
+    @Test
+    @DisplayName("F28: a read that cannot wait for the first load fails as transient, and succeeds after the load")
+    void readThatCannotWait() {
+        Topic<String> topic = Topic.of(name, String.class).withInitial(() -> "free");
+        writer.map(topic).putAll(Map.of("", "blocked", "token", "revoked"));
+        DistributedSync<String> handle = reader.sync(topic);
+        MapReplica<String> replica = reader.map(topic).replica();
+        try (SyncRegistry registry = SyncRegistry.using(reader);
+                SyncElections elections = SyncElections.using(reader);
+                SyncShards shards = SyncShards.using(reader);
+                SyncCounters counters = SyncCounters.using(reader);
+                SyncConfig config = SyncConfig.builder(reader, name).build()) {
+            LeasedCounter counter = counters.leased(name);
+            counter.add("key", 2);
+            List<Supplier<?>> reads = List.of(
+                    handle::get,
+                    () -> replica.get("token"),
+                    replica::size,
+                    () -> replica.asMap().containsKey("token"),
+                    registry.instances(name)::all,
+                    elections.observe(name)::leader,
+                    shards.observe(name)::owners,
+                    counter::total,
+                    config.watch(ConfigSnapshot.empty(List.of()), snapshot -> snapshot));
+
+            for (Supplier<?> read : reads) {
+                assertThat(start(() -> interrupted(read)))
+                        .failsWithin(BOUND)
+                        .withThrowableThat()
+                        .havingCause()
+                        .isInstanceOfSatisfying(
+                                NotAppliedException.class,
+                                e -> assertThat(e.isTransient()).isTrue());
+            }
+            assertThat(start(() -> interrupted(JobCounts.shared(counter)::total)))
+                    .succeedsWithin(BOUND)
+                    .isEqualTo(2L);
+        }
+        assertFirstReads("blocked", List.of(handle::get));
+    }
+
+    private static <T> T interrupted(Supplier<T> read) {
+        Thread.currentThread().interrupt();
+        return read.get();
     }
 
     private void assertReceivesLaterChanges(Function<List<String>, Subscription> register, Consumer<String> write) {

@@ -145,6 +145,18 @@ abstract class FunctionThreadConformance {
     }
 
     @Test
+    @DisplayName("S48: an asynchronous function sees no thread-local of its caller on an idle node either")
+    void asynchronousFunctionOnAnIdleNode() throws Exception {
+        Topic<Counter> topic = nodes().counters();
+        SyncService node = nodes().open();
+        node.send(topic, Counter.ZERO);
+
+        var updated = as("ann", () -> node.optimisticUpdateAsync(topic, state -> state.noting(user())));
+
+        assertThat(join(updated).value().note()).isEqualTo("nobody");
+    }
+
+    @Test
     @DisplayName("S48: a topic can let any thread run its functions")
     void optionAllowsAnyThread() {
         SyncService node = nodes().open();

@@ -8,8 +8,10 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.Subscription;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -412,7 +414,9 @@ abstract class HandleConformance {
         nodes().rival(topic, "job", "done");
 
         assertThat(waiters).allMatch(Together.Running::result);
+        eventually().until(() -> inVain.thread().getState() == Thread.State.TIMED_WAITING);
         job.close();
         assertThat(inVain.result()).isFalse();
+        assertThatThrownBy(() -> job.waitUntil(state -> false, BOUND)).isInstanceOf(ServiceClosedException.class);
     }
 }

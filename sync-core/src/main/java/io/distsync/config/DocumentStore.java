@@ -7,7 +7,6 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
-import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;

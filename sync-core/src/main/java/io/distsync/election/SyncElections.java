@@ -52,8 +52,8 @@ public final class SyncElections implements AutoCloseable {
      * threads of callers and of the service.
      */
 
-    private static final TopicOwner OWNER = TopicPriority.COORDINATION.declareOwner(
-            "election:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
+    private static final TopicOwner OWNER =
+            TopicPriority.COORDINATION.declareOwner("election:", Trait.UNTRACED, Trait.KEPT_ON_RESET);
 
     private static final Logger log = LoggerFactory.getLogger(SyncElections.class);
 

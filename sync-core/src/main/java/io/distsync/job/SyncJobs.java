@@ -50,8 +50,7 @@ public final class SyncJobs implements AutoCloseable {
 
     /* Threads. One mailbox holds all state, and tasks run on callback threads. The monitor orders scheduling with close(). */
 
-    static final TopicOwner OWNER =
-            TopicPriority.COORDINATION.declareOwner("sync.jobs:", Trait.UNTRACED);
+    static final TopicOwner OWNER = TopicPriority.COORDINATION.declareOwner("sync.jobs:", Trait.UNTRACED);
 
     private static final int MAX_NAME_LENGTH = 500;
 

@@ -49,8 +49,8 @@ public final class SyncLocks implements AutoCloseable {
      * Threads. This class has no mutable state. LeaseQueues manages the requests and their threads.
      */
 
-    private static final TopicOwner OWNER = TopicPriority.QUEUE.declareOwner(
-            "lock:", Trait.UNTRACED, Trait.SHARED_METERS);
+    private static final TopicOwner OWNER =
+            TopicPriority.QUEUE.declareOwner("lock:", Trait.UNTRACED, Trait.SHARED_METERS);
 
     /**
      * The idle time after which the store may drop the topic of a free lock. It is short because an application may use

@@ -1,14 +1,14 @@
 package io.distsync.internal.write;
 
-import org.jspecify.annotations.Nullable;
-import io.distsync.version.Limits;
+import io.distsync.Topic;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.TopicOptions;
 import io.distsync.internal.backend.HeldForm;
 import io.distsync.internal.value.Weight;
-import io.distsync.backend.Payload;
-import io.distsync.backend.Mutation;
-import io.distsync.backend.TopicOptions;
-import io.distsync.Topic;
+import io.distsync.version.Limits;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shortens the log of a topic with large values, unless the application has set a retention. A moving mean of samples decides.

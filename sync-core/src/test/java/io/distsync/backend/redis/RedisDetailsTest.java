@@ -64,7 +64,8 @@ class RedisDetailsTest {
             eventually()
                     .untilAsserted(() ->
                             assertThat(running.read("topic", Selection.none())).succeedsWithin(BOUND));
-            try (SyncBackend added = RedisSyncBackend.builder(server.uri()).build()) {
+            try (SyncBackend added =
+                    RedisSyncBackend.builder(RedisURI.create(server.uri())).build()) {
                 assertThat(added.read("topic", Selection.none()))
                         .failsWithin(BOUND)
                         .withThrowableThat()

@@ -1,16 +1,12 @@
 package io.distsync.boot.autoconfigure;
 
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.aot.AotDetector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.springframework.boot.cloud.CloudPlatform;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
@@ -45,7 +41,8 @@ final class MissingModeCheck {
                 .forEach(name -> signs.add(name + " is set"));
         REDIS_BEANS.stream()
                 .filter(type -> !AotDetector.useGeneratedArtifacts() && ClassUtils.isPresent(type, classes))
-                .flatMap(type -> Stream.of(context.getBeanNamesForType(ClassUtils.resolveClassName(type, classes), true, false)))
+                .flatMap(type ->
+                        Stream.of(context.getBeanNamesForType(ClassUtils.resolveClassName(type, classes), true, false)))
                 .filter(bean -> !isAutoConfigured(bean, context.getBeanFactory()))
                 .forEach(bean -> signs.add("the bean '" + bean + "' configures Redis"));
         if (ClassUtils.isPresent("io.distsync.backend.jdbc.JdbcSyncBackend", classes)) {
@@ -72,7 +69,9 @@ final class MissingModeCheck {
     }
 
     private static boolean isAutoConfigured(String bean, ConfigurableListableBeanFactory beans) {
-        String factory = beans.containsBeanDefinition(bean) ? beans.getBeanDefinition(bean).getFactoryBeanName() : null;
+        String factory = beans.containsBeanDefinition(bean)
+                ? beans.getBeanDefinition(bean).getFactoryBeanName()
+                : null;
         return factory != null && factory.startsWith("org.springframework.boot.data.");
     }
 }

@@ -1,10 +1,10 @@
 package io.distsync.boot.autoconfigure;
 
-import java.util.Map;
-import java.util.List;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.internal.log.LogEvent;
+import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -30,7 +30,8 @@ final class StartupReport implements SmartInitializingSingleton {
         }
         StoreOrigin origin = StoreOrigin.of(context.getBeanFactory());
         SyncModeProvider mode = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader());
-        Map<String, List<String>> ignored = origin == StoreOrigin.TEST ? Map.of() : new IgnoredSettings(context, origin, mode).byReason();
+        Map<String, List<String>> ignored =
+                origin == StoreOrigin.TEST ? Map.of() : new IgnoredSettings(context, origin, mode).byReason();
         boolean lacksMode = origin == StoreOrigin.STARTER && !ModeProviders.isSet(context.getEnvironment());
         if (lacksMode) {
             MissingModeCheck.run(context, ignored.getOrDefault(IgnoredSettings.NO_MODE, List.of()));

@@ -86,7 +86,7 @@ class AheadOfTimeTest {
     void startupReportKnowsTheStore(CapturedOutput output) throws Exception {
         call(AheadOfTimeApplication.class, "outcome", (Object) new String[] {
             "--logging.level.io.distsync.boot=info",
-            "--sync.prefix=shop:",
+            "--sync.heartbeat=2s",
             "--sync.mod=redis",
             "--sync.retention=500",
             "--sync.lock.shedlock.enabled=off",
@@ -96,8 +96,7 @@ class AheadOfTimeTest {
         assertThat(output)
                 .contains(
                         "Using mode local with the store in the memory",
-                        "exists only in this process",
-                        "Ignoring sync.prefix, because sync.mode is not set",
+                        "Ignoring sync.heartbeat, because sync.mode is local",
                         "Ignoring sync.mod, because distsync has no such setting",
                         "Ignoring sync.lock.shedlock.enabled, because it was true during AOT processing")
                 .doesNotContain("sync.retention", "sync.enabled");

@@ -15,12 +15,14 @@ public final class LocalModeByDefault implements AutoConfigurationImportFilter, 
     @Override
     public void setEnvironment(Environment environment) {
         if (!environment.containsProperty("sync.mode")) {
-            ((ConfigurableEnvironment) environment).getPropertySources().addLast(new PropertySource<>("localModeByDefault") {
-                @Override
-                public @Nullable Object getProperty(String name) {
-                    return name.equals("sync.mode") ? "local" : null;
-                }
-            });
+            ((ConfigurableEnvironment) environment)
+                    .getPropertySources()
+                    .addLast(new PropertySource<>("localModeByDefault") {
+                        @Override
+                        public @Nullable Object getProperty(String name) {
+                            return name.equals("sync.mode") ? "local" : null;
+                        }
+                    });
         }
     }
 

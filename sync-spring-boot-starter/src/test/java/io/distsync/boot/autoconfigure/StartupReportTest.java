@@ -1,39 +1,20 @@
 package io.distsync.boot.autoconfigure;
 
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
-import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
 import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
-import io.distsync.counter.SyncCounters;
-import io.distsync.election.LeadershipListener;
-import io.distsync.election.SyncElections;
-import io.distsync.event.EventStore;
-import io.distsync.event.EventTypes;
-import io.distsync.event.Expected;
-import io.distsync.lock.SyncLocks;
-import io.distsync.registry.ServiceInstance;
-import io.distsync.registry.SyncRegistry;
-import io.distsync.semaphore.SyncSemaphores;
-import io.distsync.shard.SyncShards;
 import io.distsync.testsupport.net.Ports;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,8 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.mockito.Mockito;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
@@ -53,14 +32,13 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.EnableCaching;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationBeanNameGenerator;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.util.ClassUtils;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -77,7 +55,8 @@ class StartupReportTest {
                     SyncRegistrationAutoConfiguration.class,
                     SyncShardsAutoConfiguration.class));
 
-    private final ApplicationContextRunner withoutMode = runner.withPropertyValues("sync.mode=", "spring.main.cloud-platform=none")
+    private final ApplicationContextRunner withoutMode = runner.withPropertyValues(
+                    "sync.mode=", "spring.main.cloud-platform=none")
             .withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
             .withClassLoader(new FilteredClassLoader("io.distsync.backend.raft"));
 
@@ -121,9 +100,6 @@ class StartupReportTest {
                 .doesNotContain("hunter2");
         assertThat(ignored(output)).containsExactly("sync.kafka.partitions, because sync.mode is redis");
     }
-
-
-
 
     @Test
     void nameGeneratorOfTheApplicationDoesNotHideTheStore(CapturedOutput output) {
@@ -177,7 +153,10 @@ class StartupReportTest {
     @Test
     void moduleOfAModeOrOwnRedisFactoryFailsTheStartWithoutAMode() {
         assertNeedsMode(runner.withPropertyValues("sync.mode="), "sync-raft is on the class path");
-        assertNeedsMode(withoutMode.withBean("sessions", LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1)), "'sessions'");
+        assertNeedsMode(
+                withoutMode.withBean(
+                        "sessions", LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1)),
+                "'sessions'");
     }
 
     private static void assertNeedsMode(ApplicationContextRunner application, String sign) {
@@ -314,31 +293,6 @@ class StartupReportTest {
                 .filter(line -> line.contains("Ignoring sync."))
                 .map(line -> line.substring(line.indexOf("Ignoring ") + "Ignoring ".length()))
                 .toList();
-    }
-
-    private static void use(String recipe, ApplicationContext context) {
-        switch (recipe) {
-            case "annotation" -> context.getBean(Job.class).run();
-            case "lock" -> context.getBean(SyncLocks.class).tryLock("a", Duration.ZERO);
-            case "semaphore" ->
-                context.getBean(SyncSemaphores.class).semaphore("a", 2).tryAcquire(Duration.ZERO);
-            case "election" -> context.getBean(SyncElections.class).join("a", Mockito.mock(LeadershipListener.class));
-            case "shards" -> context.getBean(SyncShards.class).join("a", 2);
-            case "shedlock" ->
-                context.getBean(LockProvider.class)
-                        .lock(new LockConfiguration(Instant.now(), "a", Duration.ofMinutes(1), Duration.ZERO));
-            case "integration" -> {
-                LockRegistry<?> registry = context.getBean(LockRegistry.class);
-                assertThat(registry.obtain("a").tryLock()).isTrue();
-            }
-            default -> throw new IllegalArgumentException(recipe);
-        }
-    }
-
-    static class Job {
-
-        @SyncLocked("job")
-        public void run() {}
     }
 
     @EnableCaching

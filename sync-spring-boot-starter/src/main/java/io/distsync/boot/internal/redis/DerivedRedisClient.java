@@ -2,6 +2,7 @@ package io.distsync.boot.internal.redis;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.AbstractRedisClient;

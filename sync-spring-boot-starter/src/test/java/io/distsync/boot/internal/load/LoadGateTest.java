@@ -3,6 +3,7 @@ package io.distsync.boot.internal.load;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRAFFIC;
 import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
 
@@ -13,6 +14,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.SyncTopic;
 import io.distsync.Topic;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.Page;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -23,6 +25,7 @@ import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.HoldingBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
+import io.distsync.internal.context.NotLoadedException;
 import io.distsync.internal.deployment.NodeState;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
@@ -30,8 +33,10 @@ import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,7 +101,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: readiness waits for the last existing entry, but liveness and the start do not")
+    @DisplayName("F37: readiness waits for the last existing entry, but liveness does not")
     void slowListener(CapturedOutput output) {
         calls.allow(TOKENS - 1);
         var context = start(DenyList.class);
@@ -210,27 +215,66 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: readiness does not wait for a store that is down, but for the load after its return")
-    void outage() {
+    @DisplayName("F37: an outage keeps a new node unready, delays no start, and is no stall")
+    void outage(CapturedOutput output) {
         backend.hold();
-        backend.markUnreachable(Instant.now());
-        var context = start(DenyList.class, "sync.timeout=1h");
-        assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
-
-        backend.markUnreachable(null);
-        backend.release();
+        backend.markUnreachable(Instant.EPOCH);
+        var context = start(DenyList.class, "sync.lifecycle.load-wait=1h", "sync.lifecycle.load-stall-timeout=900ms");
+        eventually().untilAsserted(() -> assertThat(output).contains("but the store is down"));
         assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
 
-        backend.markUnreachable(Instant.EPOCH);
-        assertThat(readiness(context)).as("the delivery needs no store").isEqualTo(REFUSING_TRAFFIC);
-
         calls.allowAll();
+        backend.release();
+        backend.markUnreachable(null);
         awaitReady(context);
+
+        backend.markUnreachable(Instant.EPOCH);
+        assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
+        assertThat(output).doesNotContain("gives up");
+    }
+
+    @Test
+    @DisplayName("F28: a constructor waits for its view beyond sync.timeout, as long as the start would")
+    void constructorWaits() throws Exception {
+        backend.hold();
+        var starting = CompletableFuture.supplyAsync(
+                () -> start(EagerReader.class, "sync.timeout=1ms", "sync.lifecycle.load-wait=1h"));
+        eventually().during(Duration.ofMillis(300)).until(() -> !backend.held().isEmpty() && !starting.isDone());
+
+        backend.release();
+
+        assertThat(starting.get(BOUND.toSeconds(), TimeUnit.SECONDS).getBean(EagerReader.class).read)
+                .isEqualTo(new AppState(1, ""));
+    }
+
+    @Test
+    @DisplayName("F28: a constructor that reads during an outage fails the start with an analysis")
+    void constructorFails(CapturedOutput output) {
+        backend.hold();
+        backend.markUnreachable(Instant.EPOCH);
+
+        assertThatThrownBy(() -> start(EagerReader.class, "sync.lifecycle.load-wait=1h"))
+                .hasRootCauseInstanceOf(NotLoadedException.class);
+
+        assertThat(output).contains("APPLICATION FAILED TO START", "the store is unreachable", "Start the store first");
+    }
+
+    @Test
+    @DisplayName("F28: during the start, only a Raft member waits for a store that is down")
+    void raftMemberWaitsForItsMajority() {
+        try (StartupPatience patience = new StartupPatience(Duration.ofSeconds(30))) {
+            var raft = new BackendInfo("raft", true, 1 << 20, Instant.EPOCH, Map.of());
+            var redis = new BackendInfo("redis", true, 1 << 20, Instant.EPOCH, Map.of());
+
+            assertThat(patience.lasts(raft, Duration.ofMinutes(4))).isTrue();
+            assertThat(patience.lasts(raft, Duration.ofMinutes(5))).isFalse();
+            assertThat(patience.lasts(redis, Duration.ZERO)).isFalse();
+        }
     }
 
     @Test
     @ServerTest
-    @DisplayName("F37: readiness does not wait for the majority of a Raft cluster")
+    @DisplayName("F37: a Raft member without a majority starts, but is not ready")
     void raftWithoutMajority(@TempDir Path directory) {
         var context = run(new SpringApplicationBuilder(App.class, Calls.class, DenyList.class)
                 .web(WebApplicationType.NONE)
@@ -241,8 +285,7 @@ class LoadGateTest {
                         "sync.raft.members=a=localhost:" + Ports.free() + ",b=localhost:" + Ports.free(),
                         "sync.lifecycle.load-stall-timeout=1d"));
 
-        awaitReady(context);
-
+        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
         assertThat(context.getBean(SyncService.class).status().notCurrent()).hasSize(1);
         context.close();
     }
@@ -286,25 +329,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: a refusal outlasts a connection attempt that fails for another reason")
-    void refusalEndsWhenTheStoreAccepts() {
-        backend.hold();
-        backend.markRefused();
-        var context = start(Handle.class, "sync.lifecycle.load-stall-timeout=1d");
-        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
-
-        backend.markUnreachable(Instant.EPOCH);
-        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
-
-        backend.markUnreachable(null);
-        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
-
-        backend.markUnreachable(Instant.EPOCH);
-        assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
-    }
-
-    @Test
-    @DisplayName("F37: only an outage of sync.timeout ends the wait for a load that has begun")
+    @DisplayName("F37: only an outage of sync.timeout ends the wait of the start for a load that has begun")
     void reconnect() {
         backend.hold();
         var context = start(Handle.class, "sync.timeout=1h");
@@ -313,11 +338,17 @@ class LoadGateTest {
                 .join();
         backend.held().get(0).onSnapshot(new Page(all.head(), all.entries(), true));
 
+        var loads = new PendingLoads(
+                context.getBeanFactory(),
+                () -> context.getBean(SyncService.class),
+                TimeSource::system,
+                Duration.ofDays(1));
+
         backend.markUnreachable(Instant.now());
-        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
+        assertThat(loads.running(loads.unfinished())).hasSize(1);
 
         backend.markUnreachable(Instant.EPOCH);
-        assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
+        assertThat(loads.running(loads.unfinished())).isEmpty();
     }
 
     @ParameterizedTest
@@ -355,9 +386,9 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: sync.lifecycle.load-wait makes the start wait for the loads")
+    @DisplayName("F37: by default, the start waits for the loads")
     void extendedStart(CapturedOutput output) throws Exception {
-        var starting = CompletableFuture.supplyAsync(() -> start(DenyList.class, "sync.lifecycle.load-wait=1h"));
+        var starting = CompletableFuture.supplyAsync(() -> run(withDefaults(DenyList.class)));
         eventually().untilAsserted(() -> assertThat(output).contains("first load of listener 'deny'"));
         assertThat(starting).isNotDone();
 
@@ -438,6 +469,10 @@ class LoadGateTest {
     }
 
     private SpringApplicationBuilder application(Class<?> user) {
+        return withDefaults(user).properties("sync.lifecycle.load-wait=0s");
+    }
+
+    private SpringApplicationBuilder withDefaults(Class<?> user) {
         return new SpringApplicationBuilder(App.class, Probe.class, user)
                 .web(WebApplicationType.NONE)
                 .properties("logging.level.io.distsync.boot.internal.load=info")
@@ -572,6 +607,15 @@ class LoadGateTest {
     }
 
     record Handle(DistributedSync<AppState> state) {}
+
+    static class EagerReader {
+
+        final AppState read;
+
+        EagerReader(DistributedSync<AppState> state) {
+            read = state.get();
+        }
+    }
 
     record ReplicaOfMap(SyncMap<Token> tokens) {
         ReplicaOfMap {
