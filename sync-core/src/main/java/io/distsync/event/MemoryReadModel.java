@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.context.NotLoadedException;
 import io.distsync.internal.value.Mutability;
 import io.distsync.lease.FencingToken;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     private volatile @Nullable Thread writer;
 
     /** The first replay by the projection of this read model. */
-    private record Replay(FirstLoad load, BooleanSupplier running) {}
+    private record Replay(FirstLoad load, BooleanSupplier running, BooleanSupplier failed) {}
 
     private final class Contents {
         final long generation;
@@ -68,12 +69,19 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
      * Returns the state of the active generation. While the projection runs, the first call waits for the replay of the stored
      * events, within the timeout of the service.
      *
-     * @throws io.distsync.error.NotAppliedException if the first replay has not ended
+     * @throws io.distsync.error.NotAppliedException if the first replay has neither ended nor stopped at a failed event
      */
     public S state() {
         Replay first = replay;
         if (first != null && writer != Thread.currentThread()) {
-            first.load().awaitWhile(first.running());
+            try {
+                first.load().awaitWhile(first.running());
+            } catch (NotLoadedException e) {
+                if (!first.failed()
+                        .getAsBoolean()) { // The nodes that were running show the state before that event too.
+                    throw e;
+                }
+            }
         }
         return active.state;
     }
@@ -92,8 +100,8 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         return first.load().whenLoaded(this);
     }
 
-    void attach(FirstLoad load, BooleanSupplier running) {
-        replay = new Replay(load, running);
+    void attach(FirstLoad load, BooleanSupplier running, BooleanSupplier failed) {
+        replay = new Replay(load, running, failed);
     }
 
     @Override

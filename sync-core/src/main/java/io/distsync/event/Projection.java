@@ -64,7 +64,10 @@ public final class Projection implements EventConsumer {
         resources.push(renames);
         resources.push(definition.events().topic().timer().schedule(this::warnUnlessStarted, START_TIME)::cancel);
         if (definition.model() instanceof MemoryReadModel<?, ?> memory) {
-            memory.attach(control.firstReplay(), this::isReplaying);
+            memory.attach(
+                    control.firstReplay(),
+                    this::isReplaying,
+                    () -> control.current().state() == ProjectionStatus.State.FAILED);
         }
     }
 
