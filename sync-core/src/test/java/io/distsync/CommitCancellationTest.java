@@ -98,7 +98,7 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
         };
         SyncService node = ScheduledService.onTimerOf(
                 nodes.open(builder -> builder.timeout(timeout).time(skipping)));
-        Topic<Counter> topic = nodes.counters();
+        Topic<Counter> topic = nodes.counters().withFunctionsOnAnyThread(); // The clock skips before the timer starts.
         Version token = new Version(1, 7, 0);
         connection().always(Fault.unavailable());
         UnaryOperator<Counter> slow = state -> {

@@ -6,10 +6,13 @@ import static io.distsync.Nodes.withoutWaitingForTheLoad;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
 import io.distsync.error.ConflictException;
+import io.distsync.error.NotAppliedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -169,14 +172,15 @@ class CommitConflictTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName("API: a handle opened after a write shows the write before the feed delivers it")
+    @DisplayName("API: a handle opened after a write does not take that write for the newest state")
     void handleOpenedWhileTheFeedLags() {
         SyncService node = nodes.open();
         Topic<Counter> topic = nodes.counters();
         Versioned<Counter> written = node.send(topic, Counter.of(1));
         connection().holdFeeds();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
-            withoutWaitingForTheLoad(() -> assertThat(handle.versioned()).isEqualTo(written));
+            withoutWaitingForTheLoad(
+                    () -> assertThatThrownBy(handle::versioned).isInstanceOf(NotAppliedException.class));
             connection().releaseFeeds();
             Nodes.awaitCurrent(handle);
             assertThat(handle.versioned()).isEqualTo(written);
@@ -198,14 +202,13 @@ class CommitConflictTest extends ScriptedStoreTestBase {
             map.remove("old");
             for (int i = 0; i < 10; i++) {
                 String after = "after " + i + " deliveries";
-                withoutWaitingForTheLoad(() -> {
-                    assertThat(replica.get("new")).as(after).isPresent();
-                    assertThat(replica.get("old")).as(after).isEmpty();
-                    assertThat(replica.entries()).containsOnlyKeys("", "new");
+                if (FirstLoad.of(replica).isLoaded()) {
+                    assertThat(replica.entries()).as(after).containsOnlyKeys("", "new");
                     assertThat(handle.get()).isEqualTo(Counter.of(3));
-                });
+                }
                 connection().releaseOne();
             }
+            assertThat(FirstLoad.of(replica).isLoaded()).isTrue();
             connection().releaseFeeds();
             eventually().untilAsserted(() -> assertThat(replica.version()).isEqualTo(nodes.head(topic)));
             assertThat(replica.entries()).containsOnlyKeys("", "new");

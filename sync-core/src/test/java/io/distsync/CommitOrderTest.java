@@ -62,6 +62,7 @@ class CommitOrderTest {
         Held first = new Held();
         connection.next(first);
         CompletableFuture<Versioned<Counter>> one = node.optimisticUpdateAsync(topic, state -> state.plus(1));
+        eventually().until(() -> !attempts().isEmpty());
         CompletableFuture<Versioned<Counter>> other = node.sendAsync(topic, Counter.of(100));
         CompletableFuture<Versioned<Counter>> another = node.optimisticUpdateAsync(topic, state -> state.plus(1));
         assertThat(attempts()).as("commits in flight").hasSize(1);
@@ -213,6 +214,7 @@ class CommitOrderTest {
         Held gate = new Held(late);
         connection.next(gate);
         CompletableFuture<Versioned<Counter>> one = node.optimisticUpdateAsync(topic, state -> state.plus(1));
+        eventually().until(() -> !attempts().isEmpty());
         CompletableFuture<Versioned<Counter>> other = node.optimisticUpdateAsync(topic, state -> state.plus(10));
         one.cancel(true);
         gate.release();

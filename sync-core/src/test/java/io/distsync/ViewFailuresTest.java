@@ -14,6 +14,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions.Retention;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.Codec;
+import io.distsync.error.UndecodableStateException;
 import io.distsync.version.Version;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,8 @@ class ViewFailuresTest {
             SyncMap<String> map = node.map(TOPIC);
             MapReplica<String> replica = map.replica();
 
-            assertThat(replica.keys()).containsExactly("a", "c");
+            assertThat(replica.get("c")).isPresent();
+            assertThatThrownBy(() -> replica.get("b")).isInstanceOf(UndecodableStateException.class);
             assertThat(replica.status().state()).isEqualTo(FeedState.STALE);
 
             backend.write(TOPIC, List.of("b"), "good");
@@ -97,7 +99,7 @@ class ViewFailuresTest {
             }
         };
         try (SyncService node = SyncService.builder(backend).metrics(broken).build()) {
-            assertThat(node.map(TOPIC).replica().keys()).containsExactly("b");
+            assertThat(node.map(TOPIC).replica().get("b")).isPresent();
         }
     }
 

@@ -8,8 +8,10 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.TopicOptions;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.SkippedChangesException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.testsupport.prerequisite.Needs;
@@ -192,8 +194,9 @@ abstract class FeedConformance {
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
             awaitStale(handle);
-            assertThat(handle.get()).isEqualTo(Counter.ZERO);
+            assertThatThrownBy(handle::get).isInstanceOf(UndecodableStateException.class);
             Version next = nodes().rival(topic, Counter.of(2));
+            awaitCurrent(handle);
             eventually()
                     .untilAsserted(
                             () -> assertThat(handle.versioned()).isEqualTo(new Versioned<>(Counter.of(2), next, true)));
@@ -322,7 +325,7 @@ abstract class FeedConformance {
             awaitStale(before);
             try (DistributedSync<Counter> after = started.sync(topic)) {
                 awaitStale(after);
-                assertThat(after.get()).isEqualTo(Counter.ZERO);
+                assertThatThrownBy(after::get).isInstanceOf(UndecodableStateException.class);
                 assertThat(before.get()).isEqualTo(Counter.of(1));
                 for (SyncService node : List.of(running, started)) {
                     assertThat(node.status().notCurrent())
@@ -352,7 +355,7 @@ abstract class FeedConformance {
     }
 
     @Test
-    @DisplayName("F17: a handle opened during an outage is not current and holds the initial value")
+    @DisplayName("F17: a handle opened during an outage is not current, and fails its reads until it has loaded")
     @Needs(CONNECTION)
     void handleOpenedDuringOutageIsNotCurrent() {
         SyncService node = nodes().open();
@@ -363,7 +366,7 @@ abstract class FeedConformance {
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
             assertThat(handle.status().isCurrent()).isFalse();
-            assertThat(handle.get()).isEqualTo(Counter.ZERO);
+            assertThatThrownBy(handle::get).isInstanceOf(NotAppliedException.class);
             nodes().heal(node);
             awaitCurrent(handle);
             assertThat(handle.get()).isEqualTo(Counter.of(5));

@@ -253,7 +253,7 @@ public abstract class FirstReadConformance extends RecipeConformance {
             MemoryReadModel<Accounts.Event, Long> model = MemoryReadModel.of(
                     () -> 0L, (state, event) -> 1 / event.data().amount());
             here.projection("memory", model, FailurePolicy.STOP, Duration.ZERO).start(elections);
-            assertThatThrownBy(model::state).hasMessageContaining("has failed");
+            assertThat(model.state()).isZero();
 
             Projection owner = there.projection(
                             "sum",

@@ -95,6 +95,9 @@ final class IsolationTrial {
             case FAILED_UPDATE ->
                 assertThatThrownBy(() -> map.update(key, this::fail)).hasMessage("refused");
             case UNCHANGED -> {
+                if (map.get(key).isEmpty()) { // A new object would create the entry.
+                    perform(Step.UPDATE);
+                }
                 long revision = nodes.head(topic).revision();
                 accept("", map.update(key, appending("")));
                 assertThat(nodes.head(topic).revision())

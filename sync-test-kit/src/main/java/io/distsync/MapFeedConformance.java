@@ -205,7 +205,8 @@ abstract class MapFeedConformance {
             assertThat(onEntries.errors()).isNotEmpty().hasOnlyElementsOfType(UndecodableStateException.class);
             assertThat(onEntries.resets()).isEmpty();
             assertThat(onEntries.snapshots()).hasSize(1);
-            eventually().untilAsserted(() -> assertThat(replica.entries()).containsOnlyKeys("good"));
+            assertThat(replica.get("good")).isPresent();
+            assertThat(replica.size()).isEqualTo(2 * buffer + 1);
             assertThat(replica.status().isCurrent()).isFalse();
         }
     }

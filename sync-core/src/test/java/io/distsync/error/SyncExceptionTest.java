@@ -57,6 +57,7 @@ class SyncExceptionTest {
     void manualListsEverySubclass() {
         List<String> names = Stream.of("sync-core", "sync-raft", "sync-spring-boot-starter", "sync-jdbc")
                 .flatMap(module -> Repository.files(module + "/src/main/java", "Exception.java").stream())
+                .filter(file -> !file.toString().contains("internal"))
                 .filter(file -> Repository.read(file.toString())
                         .matches("(?s).*\npublic [\\w ]+ extends (Sync|NotApplied)Exception.*"))
                 .map(file -> "`" + file.getFileName().toString().replace(".java", "`"))

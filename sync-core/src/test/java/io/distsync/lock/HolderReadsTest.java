@@ -23,6 +23,7 @@ import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.context.Holder;
 import io.distsync.internal.context.Holders;
 import io.distsync.internal.deployment.NodeState;
@@ -254,7 +255,7 @@ class HolderReadsTest {
         locks.runWithLock(LOCK, BOUND, grant -> {
             assertThat(replica.get("other")).isEmpty();
             assertThat(logged.of(UNCONFIRMED)).isEmpty();
-            assertThat(replica.get("broken")).isEmpty();
+            assertThatThrownBy(() -> replica.get("broken")).isInstanceOf(UndecodableStateException.class);
             assertThat(handle.get()).isEqualTo(1);
         });
 

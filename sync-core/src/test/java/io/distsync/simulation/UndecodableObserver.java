@@ -18,11 +18,13 @@ import io.distsync.internal.read.ViewReader;
 import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A view or a consumer of a range of the {@link UndecodableWorkload}. */
@@ -42,6 +44,7 @@ final class UndecodableObserver extends Observer {
     private final String prefix;
     private final List<String> keys;
     private final Map<String, Version> entries = new HashMap<>();
+    private final Set<String> unknown = new HashSet<>();
     private final List<String> errors = new ArrayList<>();
     private Runnable readView = () -> {};
     private @Nullable BooleanSupplier isCurrent;
@@ -87,20 +90,38 @@ final class UndecodableObserver extends Observer {
     private void watch(MapReplica<Value> replica) {
         isCurrent = () -> replica.status().isCurrent();
         readView = () -> {
-            keys.forEach(key -> put(key, replica.get(key).orElse(null)));
+            Set<String> known = new HashSet<>();
+            keys.stream()
+                    .filter(key -> !read(key, () -> replica.get(key).orElse(null)))
+                    .forEach(known::add);
+            boolean hasAllValues = known.isEmpty();
+            known.addAll(entries.keySet());
             check(
-                    replica.size() == entries.size()
-                            && replica.keys().equals(entries.keySet())
-                            && replica.entries().keySet().equals(entries.keySet()),
+                    replica.size() == known.size()
+                            && replica.keys().equals(known)
+                            && (!hasAllValues || replica.entries().keySet().equals(known)),
                     "F59",
                     "lists other entries than it finds");
         };
     }
 
+    /** Returns whether the view knows the value or the absence of the entry. */
+    private boolean read(String key, Supplier<@Nullable Versioned<Value>> view) {
+        try {
+            put(key, view.get());
+            unknown.remove(key);
+            return true;
+        } catch (UndecodableStateException e) {
+            put(key, null);
+            unknown.add(key);
+            return false;
+        }
+    }
+
     private void watch(DistributedSync<Value> handle) {
         isCurrent = () -> handle.status().isCurrent();
         if (form == Form.HANDLE) {
-            readView = () -> put(prefix, handle.versioned());
+            readView = () -> read(prefix, handle::versioned);
         } else {
             handle.onChange(Delivery.EVERY, new Listener());
         }
@@ -275,6 +296,15 @@ final class UndecodableObserver extends Observer {
                 isCurrent == null || isCurrent.getAsBoolean() != hasUndecodableEntry(),
                 "F59",
                 "has a status that does not match its range");
+        check(
+                (form != Form.REPLICA && form != Form.HANDLE)
+                        || isCurrent == null
+                        || keys.stream()
+                                .allMatch(key ->
+                                        unknown.contains(key) == (isUndecodable(key) && !entries.containsKey(key))),
+                "F59",
+                "fails the reads of %s instead of those without a good value",
+                unknown);
         if (sampled == null) {
             expected.putAll(entries);
         } else {

@@ -3,10 +3,8 @@ package io.distsync.internal.context;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.BackendInfo;
@@ -28,13 +26,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.NonBlocking;
 
 @Timeout(60)
@@ -53,18 +49,9 @@ class FirstLoadTest {
     private final SyncService service =
             SyncService.builder(backend).time(time).timeout(CALL_TIMEOUT).build();
     private final FirstLoad load = open(service);
-    private final Logger logger = (Logger) LoggerFactory.getLogger(FirstLoad.class);
-    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
-
-    @BeforeEach
-    void recordWarnings() {
-        warnings.start();
-        logger.addAppender(warnings);
-    }
 
     @AfterEach
     void close() {
-        logger.detachAppender(warnings);
         load.close();
         service.close();
         backend.close();
@@ -80,7 +67,6 @@ class FirstLoadTest {
 
         assertThat(reads).succeedsWithin(BOUND);
         assertThat(opened).succeedsWithin(BOUND).isEqualTo("view");
-        assertThat(warnings.list).isEmpty();
     }
 
     @Test
@@ -91,9 +77,9 @@ class FirstLoadTest {
         var second = waitingRead("second");
         time.advance(CALL_TIMEOUT.dividedBy(2));
 
-        assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(BOUND);
-        load.await();
-        assertWarnedOnce("sync.timeout");
+        assertFails(first, "sync.timeout");
+        assertFails(second, "sync.timeout");
+        assertFails(load::await, "sync.timeout");
         assertThat(opened).isNotDone();
         load.loaded();
         assertThat(opened).succeedsWithin(BOUND);
@@ -125,10 +111,9 @@ class FirstLoadTest {
                 SyncService.builder(polled).time(racing).timeout(CALL_TIMEOUT).build()) {
             FirstLoad queued = open(busy);
             long before = hours.get();
-            queued.await();
+            assertFails(queued::await, "sync.timeout");
             assertThat(hours.get() - before).as("timeouts, one for each poll").isEqualTo(12);
         }
-        assertWarnedOnce("sync.timeout");
     }
 
     @Test
@@ -137,21 +122,19 @@ class FirstLoadTest {
                 .time(time)
                 .timeout(Duration.ofMillis(1))
                 .build()) {
-            open(hasty).await();
+            assertFails(open(hasty)::await, "sync.timeout");
         }
-        assertWarnedOnce("sync.timeout");
     }
 
     @Test
-    void aReadWaitsWhileTheNodeConnectsAndReturnsWhenThatFails() {
+    void aReadWaitsWhileTheNodeConnectsAndFailsWithTheConnection() {
         info = new BackendInfo("test", true, 1, Instant.EPOCH, Map.of(BackendInfo.MAY_RESPOND, "true"));
         var read = waitingRead("main");
 
         info = new BackendInfo("test", true, 1, Instant.EPOCH, Map.of());
 
-        assertThat(read).succeedsWithin(BOUND);
-        open(service).await();
-        assertWarnedOnce("unreachable");
+        assertFails(read, "unreachable");
+        assertFails(open(service)::await, "unreachable");
     }
 
     @Test
@@ -173,7 +156,6 @@ class FirstLoadTest {
             view.await();
 
             assertThat(view.isLoaded()).isTrue();
-            assertThat(warnings.list).isEmpty();
         }
     }
 
@@ -182,10 +164,9 @@ class FirstLoadTest {
         info = new BackendInfo("test", true, 1, time.instant(), Map.of());
         Thread.currentThread().interrupt(); // A wait would report the interrupt.
 
-        load.awaitWithGraceWhile(() -> false);
+        assertFails(() -> load.awaitWithGraceWhile(() -> false), "unreachable");
 
         assertThat(Thread.interrupted()).isTrue();
-        assertWarnedOnce("unreachable");
     }
 
     @Test
@@ -193,10 +174,9 @@ class FirstLoadTest {
         info = new BackendInfo("test", true, 1, time.instant().minusMillis(3_001), Map.of());
         Thread.currentThread().interrupt(); // A wait would report the interrupt.
 
-        load.await();
+        assertFails(load::await, "unreachable");
 
         assertThat(Thread.interrupted()).isTrue();
-        assertWarnedOnce("unreachable");
     }
 
     @Test
@@ -205,14 +185,13 @@ class FirstLoadTest {
 
         time.advance(CALL_TIMEOUT);
 
-        assertThat(read).succeedsWithin(BOUND);
+        assertFails(read, "sync.timeout");
     }
 
     @Test
-    void aViewThatIsNotLoadingIsReportedAndKeepsItsWait() {
-        load.awaitWhile(() -> false);
+    void aViewThatIsNotLoadingFailsAndKeepsItsWait() {
+        assertFails(() -> load.awaitWhile(() -> false), "not started");
 
-        assertWarnedOnce("not started");
         assertThat(waitingRead("main")).isNotDone();
     }
 
@@ -233,20 +212,17 @@ class FirstLoadTest {
     @ParameterizedTest
     @MethodSource("eventLoops")
     void anEventLoopDoesNotWaitButOtherThreadsStillDo(Executor loop) {
-        assertThat(CompletableFuture.runAsync(load::await, loop).thenRunAsync(load::await, loop))
-                .succeedsWithin(BOUND);
+        assertFails(CompletableFuture.runAsync(load::await, loop), "asynchronously");
 
-        assertWarnedOnce("asynchronously");
         assertThat(waitingRead("main")).isNotDone();
     }
 
     @Test
     void anInterruptEndsOnlyItsOwnWait() {
         Thread.currentThread().interrupt();
-        load.await();
+        assertFails(load::await, "interrupted");
 
         assertThat(Thread.interrupted()).isTrue();
-        assertWarnedOnce("interrupted");
         assertThat(waitingRead("main")).isNotDone();
     }
 
@@ -257,9 +233,8 @@ class FirstLoadTest {
 
         load.close();
 
-        assertThat(read).succeedsWithin(BOUND);
+        assertFails(read, "closed");
         assertThat(opened).failsWithin(BOUND).withThrowableThat().withCauseInstanceOf(ServiceClosedException.class);
-        assertThat(warnings.list).isEmpty();
     }
 
     private static FirstLoad open(SyncService service) {
@@ -279,7 +254,13 @@ class FirstLoadTest {
         });
     }
 
-    private void assertWarnedOnce(String reason) {
-        assertThat(warnings.list).singleElement().asString().contains("topic 'flags'", reason);
+    private static void assertFails(Runnable read, String reason) {
+        assertThatThrownBy(read::run)
+                .isInstanceOf(NotLoadedException.class)
+                .hasMessageContainingAll("topic 'flags'", reason);
+    }
+
+    private static void assertFails(CompletableFuture<?> read, String reason) {
+        assertThat(read).failsWithin(BOUND).withThrowableThat().withMessageContaining(reason);
     }
 }

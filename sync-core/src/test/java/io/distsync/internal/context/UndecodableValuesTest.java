@@ -13,6 +13,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -96,8 +97,8 @@ class UndecodableValuesTest {
 
     private void skip(String topic, String key) {
         writer.map(Topic.of(topic, String.class)).put(key, "text");
-        assertThat(reader.map(Topic.of(topic, Long.class))
-                        .readAllAsync("")
+        assertThat(RecipeMap.of(reader.map(Topic.of(topic, Long.class)))
+                        .readDecodable()
                         .join()
                         .entries())
                 .isEmpty();

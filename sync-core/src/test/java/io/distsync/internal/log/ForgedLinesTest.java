@@ -2,6 +2,7 @@ package io.distsync.internal.log;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -17,6 +18,7 @@ import io.distsync.election.LeaderTerm;
 import io.distsync.election.LeadershipListener;
 import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
+import io.distsync.error.UndecodableStateException;
 import io.distsync.registry.HealthCheckOptions;
 import io.distsync.registry.Registration;
 import io.distsync.registry.RegistrationOptions;
@@ -95,7 +97,7 @@ class ForgedLinesTest {
     void lineBreakInMapKeyIsEscaped() {
         SyncMap<Long> numbers = service.map(Topic.of("shared", Long.class));
         otherService.map(Topic.of("shared", String.class)).put(FORGED, "no number");
-        assertThat(numbers.readAllAsync("").join().entries()).isEmpty();
+        assertThatThrownBy(numbers.readAllAsync("")::join).hasCauseInstanceOf(UndecodableStateException.class);
         assertLogged(LogEvent.VALUE_UNDECODABLE);
     }
 

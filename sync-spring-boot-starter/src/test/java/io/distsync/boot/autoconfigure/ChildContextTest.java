@@ -31,6 +31,7 @@ import org.springframework.context.annotation.Configuration;
 class ChildContextTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncListenerAutoConfiguration.class,
@@ -108,6 +109,7 @@ class ChildContextTest {
     @Test
     void parentWithoutAutoConfigurationMayDefineTheService() {
         new ApplicationContextRunner()
+                .withInitializer(new LocalModeByDefault())
                 .withBean(SyncService.class, SyncService::local)
                 .run(parent -> contexts.withParent(parent)
                         .withBean("child", OfAppState.class)

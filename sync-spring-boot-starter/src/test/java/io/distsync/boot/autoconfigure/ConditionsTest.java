@@ -27,6 +27,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 class ConditionsTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncLockAutoConfiguration.class,

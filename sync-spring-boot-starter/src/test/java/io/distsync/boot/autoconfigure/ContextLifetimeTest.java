@@ -54,8 +54,9 @@ import org.springframework.core.ParameterizedTypeReference;
 class ContextLifetimeTest {
 
     private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
-    private final ApplicationContextRunner plain =
-            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
+    private final ApplicationContextRunner plain = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
+            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
     private final ApplicationContextRunner worker = plain.withUserConfiguration(Orders.class)
             .withConfiguration(AutoConfigurations.of(
                     SyncJobsAutoConfiguration.class,
@@ -201,6 +202,7 @@ class ContextLifetimeTest {
         // The version of Spring decides whether a failed refresh stops the started beans.
         List<Boolean> withoutStarter = new ArrayList<>();
         new ApplicationContextRunner()
+                .withInitializer(new LocalModeByDefault())
                 .withBean(Failing.class, () -> new Failing(step, withoutStarter))
                 .run(context -> {});
         List<Boolean> deadlines = new ArrayList<>();

@@ -34,8 +34,9 @@ class DefaultMapperTest {
     @TempDir
     Path directory;
 
-    private final ApplicationContextRunner worker =
-            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
+    private final ApplicationContextRunner worker = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
+            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
 
     /** A module that the service loader finds. */
     public static final class LongsAsText extends SimpleModule {

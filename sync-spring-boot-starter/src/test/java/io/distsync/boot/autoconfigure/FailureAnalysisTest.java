@@ -56,6 +56,7 @@ class FailureAnalysisTest {
     private static final String KAFKA_ADDRESS = "127.0.0.1:" + Ports.free();
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     PropertyPlaceholderAutoConfiguration.class,
                     SyncAutoConfiguration.class,

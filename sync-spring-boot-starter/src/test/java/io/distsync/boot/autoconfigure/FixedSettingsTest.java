@@ -21,6 +21,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 class FixedSettingsTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncRegistrationAutoConfiguration.class,

@@ -22,6 +22,7 @@ import org.springframework.context.SmartLifecycle;
 class LifecycleTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
             .withBean("listening", RecordingListener.class);
 

@@ -38,6 +38,7 @@ import org.springframework.mock.env.MockEnvironment;
 class RecipeConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class));
 
     @Test

@@ -144,7 +144,9 @@ class RuntimeHintsTest {
                         .filter(access -> REFLECTIVE.matcher(target(access)).matches())
                         .map(access -> access.getOriginOwner().getSimpleName() + " " + target(access)))
                 .containsOnly(
-                        // A class that the image lacks costs only a warning.
+                        // A class that the image lacks costs only a warning, or is no sign of a mode.
+                        "MissingModeCheck org.springframework.util.ClassUtils.isPresent",
+                        "MissingModeCheck org.springframework.util.ClassUtils.resolveClassName",
                         "UnusedCacheSettings org.springframework.util.ClassUtils.isPresent",
                         "UnusedCacheSettings org.springframework.util.ClassUtils.resolveClassName",
                         // ReadModelTransactions.Hints registers the getter of each transaction manager.

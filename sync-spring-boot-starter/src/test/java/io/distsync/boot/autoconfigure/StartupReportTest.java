@@ -47,6 +47,7 @@ class StartupReportTest {
     private static final String NO_MODE = "because sync.mode is not set";
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncCacheAutoConfiguration.class,

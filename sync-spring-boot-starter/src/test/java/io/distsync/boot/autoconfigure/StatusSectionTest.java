@@ -24,6 +24,7 @@ class StatusSectionTest {
     private final Section shards = new Section("shards");
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncEndpointAutoConfiguration.class,

@@ -14,8 +14,9 @@ import org.springframework.util.unit.DataSize;
 
 class SyncPropertiesTest {
 
-    private final ApplicationContextRunner runner =
-            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
+            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
 
     @Test
     void defaultsMatchTheManual() {

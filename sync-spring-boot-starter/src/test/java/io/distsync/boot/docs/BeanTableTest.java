@@ -2,6 +2,7 @@ package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.testsupport.docs.Repository;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -41,6 +42,7 @@ class BeanTableTest {
     @Test
     void tableHasEveryBeanThatAnApplicationCanUse() {
         new ApplicationContextRunner()
+                .withInitializer(new LocalModeByDefault())
                 .withConfiguration(AutoConfigurations.of(
                         ImportCandidates.load(
                                         AutoConfiguration.class, getClass().getClassLoader())

@@ -9,6 +9,7 @@ import io.distsync.admin.Action;
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.admin.SyncAdmin;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.admin.declared.DeclaredLimit;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
@@ -31,6 +32,7 @@ class InventoryBeansTest {
     private static final String EXPOSED = "management.endpoints.web.exposure.include=syncadmin";
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncAdminAutoConfiguration.class))
             .withInitializer(
                     context -> context.getEnvironment().setConversionService(new ApplicationConversionService()));

@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.cache;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.Drafts.Draft;
 import io.distsync.boot.autoconfigure.cache.Drafts.Form;
@@ -26,6 +27,7 @@ import org.springframework.cache.Cache;
 class DefaultCopiesTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
             .withUserConfiguration(CachingNodes.Caching.class, Drafts.class)
             .withPropertyValues("sync.cache.enabled=true");

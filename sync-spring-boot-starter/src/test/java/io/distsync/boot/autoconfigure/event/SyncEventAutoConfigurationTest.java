@@ -10,6 +10,7 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.SyncFlux;
 import io.distsync.boot.autoconfigure.DeclaringBackend;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
@@ -41,6 +42,7 @@ import org.springframework.context.annotation.Bean;
 class SyncEventAutoConfigurationTest {
 
     private final ApplicationContextRunner withoutEvents = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncEventAutoConfiguration.class))
             .withPropertyValues("management.endpoints.web.exposure.include=syncprojections", "sync.timeout=30s");
     private final ApplicationContextRunner runner = withoutEvents.withUserConfiguration(Numbers.class);

@@ -15,6 +15,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.counter.SyncCounters;
 import io.distsync.election.SyncElections;
@@ -67,6 +68,7 @@ class SyncObservationTest {
 
     private final Spans spans = new Spans();
     private final ApplicationContextRunner plain = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncObservationAutoConfiguration.class,

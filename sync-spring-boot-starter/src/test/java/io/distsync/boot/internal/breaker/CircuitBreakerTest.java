@@ -16,6 +16,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.LibraryThreads;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SilentBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
@@ -63,6 +64,7 @@ class CircuitBreakerTest {
     private final SilentBackend store = new SilentBackend();
 
     private final ApplicationContextRunner bare = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncHealthAutoConfiguration.class));
 
     private final ApplicationContextRunner scripted = bare.withBean(SilentBackend.class, () -> store)

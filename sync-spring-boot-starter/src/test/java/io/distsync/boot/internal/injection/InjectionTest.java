@@ -8,6 +8,7 @@ import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.Room;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.TopicTypeMismatchException;
@@ -31,8 +32,9 @@ class InjectionTest {
 
     private static final AppState SENT = new AppState(7, "sent");
 
-    private final ApplicationContextRunner runner =
-            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
+            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
 
     @Test
     void constructorOfARecordGetsTheHandle() {

@@ -8,6 +8,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.Room;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
@@ -29,6 +30,7 @@ import org.springframework.context.annotation.Primary;
 class QualifiedInjectionTest {
 
     private final ApplicationContextRunner rooms = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
             .withUserConfiguration(Rooms.class);
 

@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.MapChange;
 import io.distsync.SyncMap;
@@ -67,22 +68,17 @@ class SyncListenerStartTest extends AbstractSyncListenerTest {
     }
 
     @Test
-    @DisplayName("F31: the startup continues without an answer, and the first read still reports the missing load")
+    @DisplayName("F31: the startup continues without an answer, and the first read fails")
     void silentStore(CapturedOutput output) {
         logging.setLogLevel(FirstLoad.class.getName(), LogLevel.INFO);
         subscribingOn(subscription -> {})
-                .withPropertyValues("sync.timeout=100ms")
+                .withPropertyValues("sync.timeout=100ms", "sync.lifecycle.load-wait=0s")
                 .withBean(OnState.class)
                 .withBean(OnMap.class)
                 .run(context -> {
-                    assertThat(output)
-                            .contains("A listener of topic 'notes' starts when its view has loaded")
-                            .doesNotContain("was read before it had loaded");
-
-                    assertThat(service(context).sync(AppState.class).versioned().present())
-                            .isFalse();
-
-                    assertThat(output).contains("was read before it had loaded");
+                    assertThat(output).contains("A listener of topic 'notes' starts when its view has loaded");
+                    assertThatThrownBy(service(context).sync(AppState.class)::get)
+                            .hasMessageContaining("has not loaded");
                 });
     }
 

@@ -32,7 +32,7 @@ class RedisWarmUpTest {
     void waitsForOneRead() {
         new RedisWarmUp(() -> backend, Duration.ofMinutes(1), false).afterSingletonsInstantiated();
 
-        assertThat(calls).containsExactly("read", "wait");
+        assertThat(calls).containsExactly("read", "wait", "info");
     }
 
     @Test
