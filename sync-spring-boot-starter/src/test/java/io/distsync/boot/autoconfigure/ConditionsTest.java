@@ -86,11 +86,13 @@ class ConditionsTest {
 
     @Test
     void emptyValueCountsAsUnset() {
-        with("", "sync.mode", "sync.lock.shedlock.enabled", "sync.registry.register", "sync.observation.enabled")
+        with("", "sync.lock.shedlock.enabled", "sync.registry.register", "sync.observation.enabled")
                 .run(context -> assertThat(context)
                         .hasSingleBean(LocalSyncBackend.class)
                         .hasSingleBean(LockProvider.class)
                         .doesNotHaveBean(SyncOwnRegistration.class));
+        with("", "sync.mode")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("sync.mode is not set"));
     }
 
     /** The binder rejects an empty value for a primitive boolean. */

@@ -285,7 +285,7 @@ class StartupReportTest {
                                 new SystemEnvironmentPropertySource("systemEnvironment", Map.of("SYNC_PREFIX", "a"))))
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(ignored(output)).containsExactly("sync.prefix, because sync.mode is not set");
+        assertThat(ignored(output)).containsExactly("sync.prefix, because sync.mode is local");
     }
 
     private static List<String> ignored(CapturedOutput output) {

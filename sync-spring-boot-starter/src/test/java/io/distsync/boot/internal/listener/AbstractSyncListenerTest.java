@@ -7,6 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.Versioned;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.autoconfigure.AppState;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 abstract class AbstractSyncListenerTest {
 
     final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
             .withBean(Deliveries.class);
 
