@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 /** Receives the removals of this node from a map, before they are sent and again when they are confirmed. */
 public interface RemovalListener {
 
-    /** @param precedes tests whether a read with this head may be older than the removal */
+    /** Receives the removal of a key. The predicate tests whether a read with that head may be older than it. */
     void onRemoval(String key, Predicate<Version> precedes);
 
     void onRemovalOfAll();

@@ -12,11 +12,13 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.stereotype.Component;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /** Tests that an application can mock an injected handle. */
 @SpringJUnitConfig
+@TestPropertySource(properties = "sync.mode=local")
 class MockedHandleTest {
 
     @MockitoBean
