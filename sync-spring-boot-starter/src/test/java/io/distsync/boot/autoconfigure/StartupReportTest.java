@@ -282,10 +282,11 @@ class StartupReportTest {
                         .getPropertySources()
                         .replace(
                                 "systemEnvironment",
-                                new SystemEnvironmentPropertySource("systemEnvironment", Map.of("SYNC_PREFIX", "a"))))
+                                new SystemEnvironmentPropertySource(
+                                        "systemEnvironment", Map.of("SYNC_KAFKA_PARTITIONS", "3"))))
                 .run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(ignored(output)).containsExactly("sync.prefix, because sync.mode is local");
+        assertThat(ignored(output)).containsExactly("sync.kafka.partitions, because sync.mode is local");
     }
 
     private static List<String> ignored(CapturedOutput output) {
