@@ -31,6 +31,19 @@ class LogRetentionTest {
     }
 
     @Test
+    void choiceOutlivesTheRuntimeOfATopicWithAnIdleExpiry() {
+        IntUnaryOperator collecting = write -> {
+            if (write % 100 == 99) {
+                System.gc();
+            }
+            return 100_000;
+        };
+
+        assertThat(retentions(false, TOPIC.withIdleExpiry(Duration.ofHours(1)), builder -> builder, collecting))
+                .containsExactly(1_000L, 256L);
+    }
+
+    @Test
     void oneLargeWriteChangesNothing() {
         assertThat(retentions(true, TOPIC, builder -> builder, write -> write == 0 ? 1_000_000 : 10))
                 .containsExactly(1_000L);

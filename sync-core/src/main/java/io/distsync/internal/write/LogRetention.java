@@ -8,6 +8,7 @@ import io.distsync.internal.backend.HeldForm;
 import io.distsync.internal.value.Weight;
 import io.distsync.version.Limits;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +26,12 @@ final class LogRetention {
     private static final int MAX_SAMPLE_BYTES = 8 * LARGE_BYTES;
 
     private static final int SAMPLES = 16;
+    private static final int MAX_REMEMBERED_TOPICS = 1_000;
 
     private final TopicOptions declared;
     private final boolean adapts;
+    private final String name;
+    private final Map<String, Long> largeMeans;
     private TopicOptions options;
     private long meanBytes;
     private int untilSample;
@@ -39,6 +43,9 @@ final class LogRetention {
                 && !topic.hasOwnRetention()
                 && client.context().settings().retention() == null;
         options = declared;
+        name = topic.name();
+        largeMeans = client.context().largeMeans();
+        meanBytes = largeMeans.getOrDefault(name, 0L);
     }
 
     /** Returns the options for a commit of these mutations. */
@@ -62,5 +69,9 @@ final class LogRetention {
         } else if (meanBytes < SMALL_BYTES) {
             options = declared;
         }
+        if (largeMeans.size() >= MAX_REMEMBERED_TOPICS) {
+            largeMeans.clear();
+        }
+        largeMeans.compute(name, (same, earlier) -> meanBytes < SMALL_BYTES ? null : meanBytes);
     }
 }
