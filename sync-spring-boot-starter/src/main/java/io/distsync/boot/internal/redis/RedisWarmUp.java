@@ -2,18 +2,21 @@ package io.distsync.boot.internal.redis;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.BackendDetails;
 import io.distsync.boot.internal.ConnectionWait;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.codec.Codec;
 import io.distsync.time.TimeSource;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,9 @@ public final class RedisWarmUp implements SmartInitializingSingleton {
     private static final String TOPIC = "distsync-warm-up";
     private static final String ALLOW_EVICTION = "sync.redis.allow-eviction";
     private static final double STARVED_SLOWDOWN = 4;
+
+    /** The server tells its eviction policy after several round trips. */
+    private static final Duration SLOW_HANDSHAKE = Duration.ofSeconds(3);
 
     record Sample(long count, String text) {}
 
@@ -81,8 +87,12 @@ public final class RedisWarmUp implements SmartInitializingSingleton {
         updateInMemory();
         double slowdown = ConnectionWait.slowdown(time.nanos() - startNanos, cpuNanos() - startCpuNanos);
         if (isWorthWaiting(importFailed, slowdown)) {
-            ConnectionWait.inThisJvm(timeout)
-                    .await(backend.get().read(TOPIC, Selection.keys("")).toCompletableFuture(), slowdown);
+            ConnectionWait wait = ConnectionWait.inThisJvm(timeout);
+            Future<?> reply = backend.get().read(TOPIC, Selection.keys("")).toCompletableFuture();
+            wait.await(reply, slowdown);
+            if (!reply.isDone() && BackendDetails.declares(backend.get().info(), BackendInfo.MAY_RESPOND)) {
+                wait.awaitWhileIdle(reply, SLOW_HANDSHAKE);
+            }
         }
     }
 

@@ -17,8 +17,10 @@ import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
 import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.net.Certificate;
+import io.distsync.testsupport.net.CountingProxy;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.net.Protocol;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
@@ -348,7 +350,7 @@ class RedisServerModeTest {
                         assertThat(context).hasNotFailed();
                         SyncService service = context.getBean(SyncService.class);
                         try (DistributedSync<AppState> view = service.sync(AppState.class)) {
-                            assertThat(view.get()).isEqualTo(new AppState(0, ""));
+                            assertThatThrownBy(view::get).isInstanceOf(NotAppliedException.class);
                             assertThat(view.status().state()).isEqualTo(FeedState.RESYNCING);
                             assertThatThrownBy(() -> increment(context)).isInstanceOf(NotAppliedException.class);
                             assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
@@ -405,12 +407,30 @@ class RedisServerModeTest {
             server.call("CONFIG", "SET", "maxmemory", "64mb");
 
             on(server).run(context -> assertThat(context).getFailure().hasMessageContaining("can evict shared state"));
+            try (CountingProxy slow = CountingProxy.to(server.port(), Protocol.REDIS)) {
+                slow.delay(Duration.ofMillis(300));
+                on(server)
+                        .withPropertyValues("spring.data.redis.port=" + slow.port())
+                        .run(context ->
+                                assertThat(context).getFailure().hasMessageContaining("can evict shared state"));
+            }
+            on(server)
+                    .withBean(EagerReader.class)
+                    .run(context ->
+                            assertThat(context).getFailure().hasStackTraceContaining("sync.redis.allow-eviction"));
             on(server).withPropertyValues("sync.redis.allow-eviction=true").run(context -> {
                 var sync = context.getBean(SyncService.class);
                 assertThat(sync.send(Topic.of("accepted", String.class), "value")
                                 .present())
                         .isTrue();
             });
+        }
+    }
+
+    record EagerReader(SyncService service) {
+
+        EagerReader {
+            var unused = service.sync(AppState.class).get();
         }
     }
 

@@ -23,6 +23,7 @@ class RedisWarmUpTest {
                     @Override
                     public Page get(long timeout, TimeUnit unit) {
                         calls.add("wait");
+                        complete(Page.NOTHING);
                         return Page.NOTHING;
                     }
                 };
