@@ -186,7 +186,7 @@ abstract class FeedConformance {
 
     @Test
     @DisplayName("F12: a handle opened on an undecodable state is stale and receives the next valid state")
-    void handleRecoversFromAnUndecodableSnapshot() {
+    void handleRecoversFromAnUndecodableSnapshot() throws InterruptedException {
         SyncService node = nodes().open();
         Topic<Counter> topic = nodes().counters();
         nodes().storeBytes(topic, "", MALFORMED_JSON);
@@ -195,6 +195,7 @@ abstract class FeedConformance {
             handle.onChange(Delivery.EVERY, listener);
             awaitStale(handle);
             assertThatThrownBy(handle::get).isInstanceOf(UndecodableStateException.class);
+            assertThat(handle.waitUntil(any -> true, Duration.ZERO)).isFalse();
             Version next = nodes().rival(topic, Counter.of(2));
             awaitCurrent(handle);
             eventually()

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -239,6 +240,12 @@ final class JsonReader<T> {
                 && mismatch.getTargetType() != null
                 && mismatch.getOriginalMessage().contains("no delegate- or property-based Creator")) {
             message.append(remedy(mismatch.getTargetType()));
+        } else if (failure instanceof InvalidFormatException invalid
+                && invalid.getTargetType() != null
+                && invalid.getTargetType().isEnum()) {
+            message.append("; this node's ")
+                    .append(invalid.getTargetType().getName())
+                    .append(" lacks the stored constant, so deploy a new constant to all nodes before you use it");
         }
         return new UndecodableStateException(message.toString());
     }

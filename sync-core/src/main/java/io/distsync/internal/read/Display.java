@@ -54,8 +54,8 @@ final class Display<T> {
                 Throwable error =
                         requireNonNull(contents.undecodable().get(key)).error();
                 throw new UndecodableStateException(
-                        "the entry '" + Text.printable(key) + "' has no value that this node can decode: "
-                                + error.getMessage(),
+                        (key.isEmpty() ? "the state" : "the entry '" + Text.printable(key) + "'")
+                                + " has no value that this node can decode: " + error.getMessage(),
                         error);
             }
         }
