@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.SyncService;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.internal.log.LogEvent;
@@ -32,7 +33,8 @@ final class StartupReport implements SmartInitializingSingleton {
         SyncModeProvider mode = SyncModeProvider.of(context.getEnvironment(), context.getClassLoader());
         Map<String, List<String>> ignored =
                 origin == StoreOrigin.TEST ? Map.of() : new IgnoredSettings(context, origin, mode).byReason();
-        boolean lacksMode = origin == StoreOrigin.STARTER && !ModeProviders.isSet(context.getEnvironment());
+        boolean lacksMode =
+                origin == StoreOrigin.STARTER && !ModeProviders.isSet(context.getEnvironment()) && !isServiceMocked();
         if (lacksMode) {
             MissingModeCheck.run(context, ignored.getOrDefault(IgnoredSettings.NO_MODE, List.of()));
         }
@@ -54,5 +56,12 @@ final class StartupReport implements SmartInitializingSingleton {
             case SERVICE_BEAN -> "the mode, the store and the prefix of the application's SyncService bean";
             case TEST -> "mode local with the store of @AutoConfigureSync and no prefix";
         };
+    }
+
+    /** A test replaces the bean after the conditions have been evaluated. */
+    private boolean isServiceMocked() {
+        return !context.getBean(StoreOrigin.ACTIVE_SERVICE, ActiveService.class)
+                .service()
+                .equals(context.getBeanProvider(SyncService.class).getIfUnique());
     }
 }

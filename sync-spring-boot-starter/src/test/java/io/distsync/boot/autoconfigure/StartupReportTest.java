@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.Mockito;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
@@ -149,6 +150,15 @@ class StartupReportTest {
     })
     void signOfOtherInstancesFailsTheStartWithoutAMode(String setting, String sign) {
         assertNeedsMode(withoutMode.withPropertyValues(setting), sign);
+    }
+
+    @Test
+    void mockedServiceNeedsNoMode() {
+        withoutMode
+                .withPropertyValues("spring.data.redis.host=cache")
+                .withInitializer(context -> context.addBeanFactoryPostProcessor(
+                        beans -> beans.registerSingleton("syncService", Mockito.mock(SyncService.class))))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
