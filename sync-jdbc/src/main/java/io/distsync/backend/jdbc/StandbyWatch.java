@@ -2,7 +2,6 @@ package io.distsync.backend.jdbc;
 
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.internal.service.TopicCacheStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -15,6 +14,8 @@ import java.util.Set;
  * no eviction can then reach this node. The checks must not overlap.
  */
 final class StandbyWatch {
+
+    private static final String CACHE_INVALIDATIONS = "sync-cache-invalidations";
 
     private final JdbcSettings settings;
 
@@ -39,7 +40,7 @@ final class StandbyWatch {
         Set<String> stalled = new HashSet<>();
         if (away) {
             stalled.addAll(dialect.overdueTopics(connection));
-            stalled.add(settings.stored(TopicCacheStore.TOPIC.name()));
+            stalled.add(settings.stored(CACHE_INVALIDATIONS));
         }
         return stalled;
     }
