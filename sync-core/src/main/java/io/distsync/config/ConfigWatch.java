@@ -5,7 +5,6 @@ import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.backend.FeedState;
 import io.distsync.backend.Subscription;
-import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.context.FirstLoad;
@@ -82,6 +81,7 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
         this.startsEmpty = initial.equals(ConfigSnapshot.empty(profiles));
         this.status = new ConfigStatus(initial, initial, List.of(), FeedState.RESYNCING, 0, 0);
         this.value = bind(initial);
+        firstLoad.delayReadinessWhile(() -> startsEmpty);
     }
 
     void start() {
@@ -91,14 +91,13 @@ final class ConfigWatch<T> implements LiveConfig<T>, MapListener<StoredDocument>
     @Override
     public T get() {
         if (!firstLoad.isLoaded() && !binding.isHeldByCurrentThread()) { // A binder may read the previous object.
-            try {
-                firstLoad.await();
-            } catch (NotAppliedException notLoaded) {
-                if (startsEmpty) {
-                    throw notLoaded;
-                }
-            }
+            return startsEmpty ? loaded() : FirstLoad.readOrElse(this::loaded, this::current);
         }
+        return value;
+    }
+
+    private T loaded() {
+        firstLoad.await();
         return value;
     }
 

@@ -113,7 +113,7 @@ public final class LeasedCounter implements AutoCloseable {
         scheduler = runtime.scheduler();
         entries = new LeasedEntry.Context<>(map, runtime.keeper(), mailbox::post);
         committer = new EntryCommitter<>(entries);
-        firstLoad = RecipeMap.of(map).newFirstLoad("counter", name);
+        firstLoad = RecipeMap.of(map).newFirstLoad("counter", name).delayingReadiness();
         subscription = map.follow(Scope.entries(), Version.ABSENT, remoteShares);
     }
 

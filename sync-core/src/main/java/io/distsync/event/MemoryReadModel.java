@@ -1,7 +1,7 @@
 package io.distsync.event;
 
+import io.distsync.error.NotAppliedException;
 import io.distsync.internal.context.FirstLoad;
-import io.distsync.internal.context.NotLoadedException;
 import io.distsync.internal.value.Mutability;
 import io.distsync.lease.FencingToken;
 import java.util.List;
@@ -69,16 +69,16 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
      * Returns the state of the active generation. While the projection runs, the first call waits for the replay of the stored
      * events, within the timeout of the service.
      *
-     * @throws io.distsync.error.NotAppliedException if the first replay has neither ended nor stopped at a failed event
+     * @throws NotAppliedException if the first replay has neither ended nor stopped at a failed event
      */
     public S state() {
         Replay first = replay;
         if (first != null && writer != Thread.currentThread()) {
             try {
                 first.load().awaitWhile(first.running());
-            } catch (NotLoadedException e) {
-                if (!first.failed()
-                        .getAsBoolean()) { // The nodes that were running show the state before that event too.
+            } catch (NotAppliedException e) {
+                // The nodes that were running show the state before a failed event too.
+                if (!first.failed().getAsBoolean()) {
                     throw e;
                 }
             }
@@ -137,6 +137,7 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
             guard.run();
             contents.state = evolved(contents.state, event);
             contents.checkpoint = from.at(event.position());
+            Objects.requireNonNull(replay).load().advance(1);
         }
         contents.checkpoint = to;
     }

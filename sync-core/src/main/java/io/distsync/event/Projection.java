@@ -68,6 +68,7 @@ public final class Projection implements EventConsumer {
                     control.firstReplay(),
                     this::isReplaying,
                     () -> control.current().state() == ProjectionStatus.State.FAILED);
+            control.firstReplay().delayReadinessWhile(() -> started && !isHalted());
         }
     }
 
@@ -84,8 +85,12 @@ public final class Projection implements EventConsumer {
     }
 
     private boolean isReplaying() {
+        return run != null && !isHalted();
+    }
+
+    private boolean isHalted() {
         ProjectionStatus.State state = control.current().state();
-        return run != null && state != ProjectionStatus.State.STOPPED && state != ProjectionStatus.State.FAILED;
+        return state == ProjectionStatus.State.STOPPED || state == ProjectionStatus.State.FAILED;
     }
 
     /** Returns the name that identifies the projection within its event store. */

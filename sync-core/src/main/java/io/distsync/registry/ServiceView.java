@@ -66,7 +66,7 @@ public final class ServiceView {
         this.runtime = runtime;
         this.service = service;
         this.map = map;
-        firstLoad = RecipeMap.of(map).newFirstLoad("service", service);
+        firstLoad = RecipeMap.of(map).newFirstLoad("service", service).delayingReadiness();
         initialSnapshot = ServiceSnapshot.of(service, List.of());
         snapshot = initialSnapshot;
         outdatedSince = runtime.time().instant();

@@ -34,7 +34,7 @@ final class GroupView implements ShardView {
         this.onClosed = onClosed;
         this.name = name;
         this.map = map;
-        this.firstLoad = RecipeMap.of(map).newFirstLoad("shard group", name);
+        this.firstLoad = RecipeMap.of(map).newFirstLoad("shard group", name).delayingReadiness();
         this.replica = map.replica();
     }
 

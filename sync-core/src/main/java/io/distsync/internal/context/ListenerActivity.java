@@ -28,8 +28,7 @@ public final class ListenerActivity {
     /** A listener whose call does not return. */
     public record Blocked(String topic, String listener, long lag) {}
 
-    private final Set<Listener> listeners = weakSet();
-    private final Set<FirstLoad> loads = weakSet();
+    private final Set<Listener> listeners = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private ListenerActivity() {}
 
@@ -40,18 +39,11 @@ public final class ListenerActivity {
         }
     }
 
-    /** Adds the load of a view, unless its topic belongs to a recipe. */
-    public static void addLoad(TopicFormat<?> format, ServiceContext context, FirstLoad load) {
-        if (!load.isDone() && belongsToApplication(format)) {
-            of(context.backend()).loads.add(load);
+    /** Makes the readiness wait for the load of a view, unless its topic belongs to a recipe. */
+    public static void addLoad(TopicFormat<?> format, FirstLoad load) {
+        if (belongsToApplication(format)) {
+            load.delayingReadiness();
         }
-    }
-
-    /** Returns the unfinished loads of the views on a backend. */
-    public static List<FirstLoad> loadsOn(SyncBackend backend) {
-        return List.copyOf(of(backend).loads).stream()
-                .filter(load -> !load.isDone())
-                .toList();
     }
 
     /** Returns the listeners on a backend, which may include closed ones. */
@@ -65,9 +57,5 @@ public final class ListenerActivity {
 
     private static boolean belongsToApplication(TopicFormat<?> format) {
         return TopicOwner.of(format.topic().name()).isEmpty();
-    }
-
-    private static <E> Set<E> weakSet() {
-        return Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     }
 }

@@ -1,8 +1,8 @@
 package io.distsync.registry.balance;
 
 import io.distsync.counter.LeasedCounter;
-import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.registry.ServiceInstance;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
@@ -23,22 +23,12 @@ final class SharedJobCounts implements JobCounts {
     @Override
     public IntSupplier of(ServiceInstance instance) {
         String id = instance.id();
-        return () -> {
-            try {
-                return (int) Math.max(0, counter.total(id));
-            } catch (NotAppliedException notLoaded) {
-                return (int) Math.max(0, counter.ownShare(id));
-            }
-        };
+        return () -> (int) Math.max(0, FirstLoad.readOrElse(() -> counter.total(id), () -> counter.ownShare(id)));
     }
 
     @Override
     public long total() {
-        try {
-            return Math.max(0, counter.total());
-        } catch (NotAppliedException notLoaded) {
-            return Math.max(0, counter.ownShare());
-        }
+        return Math.max(0, FirstLoad.<Long>readOrElse(counter::total, counter::ownShare));
     }
 
     @Override

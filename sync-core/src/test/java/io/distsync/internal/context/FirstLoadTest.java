@@ -112,7 +112,9 @@ class FirstLoadTest {
             FirstLoad queued = open(busy);
             long before = hours.get();
             assertFails(queued::await, "sync.timeout");
-            assertThat(hours.get() - before).as("timeouts, one for each poll").isEqualTo(12);
+            assertThat(hours.get() - before)
+                    .as("one poll for each timeout, and one for the message")
+                    .isEqualTo(13);
         }
     }
 
@@ -212,7 +214,7 @@ class FirstLoadTest {
     @ParameterizedTest
     @MethodSource("eventLoops")
     void anEventLoopDoesNotWaitButOtherThreadsStillDo(Executor loop) {
-        assertFails(CompletableFuture.runAsync(load::await, loop), "asynchronously");
+        assertFails(CompletableFuture.runAsync(load::await, loop), "replicaAsync");
 
         assertThat(waitingRead("main")).isNotDone();
     }

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cloud;
 
-import io.distsync.error.NotAppliedException;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.message.Text;
@@ -46,12 +46,7 @@ final class CloudInstances {
         if (view == null) {
             return List.of();
         }
-        List<ServiceInstance> available;
-        try {
-            available = view.available();
-        } catch (NotAppliedException notLoaded) {
-            return List.of();
-        }
+        List<ServiceInstance> available = FirstLoad.readOrElse(view::available, List::of);
         CachedList last = cache.get(service);
         if (last == null || last.from() != available) {
             last = new CachedList(available, CloudInstance.all(available));

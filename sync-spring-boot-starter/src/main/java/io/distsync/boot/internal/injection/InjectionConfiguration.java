@@ -1,9 +1,11 @@
 package io.distsync.boot.internal.injection;
 
 import io.distsync.DistributedSync;
+import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.ActiveService;
+import io.distsync.internal.value.Fields;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
@@ -11,6 +13,9 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.boot.LazyInitializationExcludeFilter;
+import org.springframework.boot.web.context.reactive.ReactiveWebApplicationContext;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
@@ -34,6 +39,21 @@ public class InjectionConfiguration {
     @Bean
     static QualifiedHandles syncQualifiedHandles() {
         return new QualifiedHandles();
+    }
+
+    /** An event loop cannot wait for the first load, so a bean with a view must exist before the first request. */
+    @Bean
+    static LazyInitializationExcludeFilter syncEagerViews(ApplicationContext context) {
+        return (name, definition, type) -> {
+            try {
+                return context instanceof ReactiveWebApplicationContext
+                        && Fields.of(type).stream()
+                                .anyMatch(field -> field.getType() == DistributedSync.class
+                                        || field.getType() == MapReplica.class);
+            } catch (LinkageError absentLibrary) {
+                return false;
+            }
+        };
     }
 
     /**

@@ -15,8 +15,8 @@ final class NotLoadedFailureAnalyzer extends AbstractFailureAnalyzer<NotLoadedEx
                 : "The start of the application";
         return new FailureAnalysis(
                 reader + " needs shared state, but " + cause.getMessage() + ".",
-                "Start the store first, or a majority of the Raft members. For a slow load, raise sync.lifecycle.load-wait. To start"
-                        + " without the store, keep the handle in a field and read it when you need the value.",
+                "Start the store first, or a majority of the Raft members, unless the description names another cause. For a slow load, raise"
+                        + " sync.lifecycle.load-wait. To start without the value, keep the view in a field and read it when you need it.",
                 cause);
     }
 }

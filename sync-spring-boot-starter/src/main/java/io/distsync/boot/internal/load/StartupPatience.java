@@ -24,14 +24,16 @@ public final class StartupPatience implements FirstLoad.Patience, BeanPostProces
     }
 
     @Override
-    public boolean lasts(BackendInfo store, Duration waited) {
-        if (closed || BackendDetails.declares(store, BackendInfo.REFUSED) || isJvmExiting()) {
-            return false;
+    public boolean lasts(BackendInfo store, boolean isDown, Duration waited) {
+        boolean isRaft = store.name().equals("raft") && !loadWait.isZero();
+        // A bean that survives its failed read must not make each later read wait again.
+        if (waited.compareTo(loadWait) >= 0 && (!isRaft || waited.compareTo(MAJORITY_WAIT) >= 0)) {
+            closed = true;
         }
-        boolean isWithinLoadWait = waited.compareTo(loadWait) < 0;
-        return store.name().equals("raft")
-                ? isWithinLoadWait || waited.compareTo(MAJORITY_WAIT) < 0
-                : isWithinLoadWait && store.unreachableSince() == null;
+        return !closed
+                && (isRaft || !isDown)
+                && !BackendDetails.declares(store, BackendInfo.REFUSED)
+                && !isJvmExiting();
     }
 
     /** The shutdown hook of a context waits for its refresh, so a wait during the refresh must notice a signal itself. */

@@ -25,8 +25,20 @@ import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.HoldingBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
+import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
+import io.distsync.boot.autoconfigure.event.SyncEventAutoConfiguration;
+import io.distsync.election.ElectionView;
+import io.distsync.election.SyncElections;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
+import io.distsync.event.Expected;
+import io.distsync.event.FailurePolicy;
+import io.distsync.event.MemoryReadModel;
+import io.distsync.event.Projection;
+import io.distsync.event.ProjectionStatus;
 import io.distsync.internal.context.NotLoadedException;
 import io.distsync.internal.deployment.NodeState;
+import io.distsync.registry.SyncRegistry;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
@@ -54,7 +66,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.Banner;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -65,6 +79,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
+import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -143,6 +158,8 @@ class LoadGateTest {
                 ReplicaBean.class,
                 OwnReplica.class,
                 OwnLambda.class,
+                OwnServiceView.class,
+                OwnElectionView.class,
                 DenyList.class
             })
     @DisplayName("F37: readiness waits for a load that outlasts the start")
@@ -248,6 +265,50 @@ class LoadGateTest {
     }
 
     @Test
+    @DisplayName("F28: a constructor waits through a reconnect that follows sync.timeout")
+    void constructorOutlastsAReconnect() throws Exception {
+        backend.hold();
+        var starting = CompletableFuture.supplyAsync(
+                () -> start(EagerReader.class, "sync.timeout=1ms", "sync.lifecycle.load-wait=1h"));
+        eventually().until(() -> !backend.held().isEmpty());
+
+        backend.markUnreachable(Instant.now().plusSeconds(3_600)); // This outage stays young.
+        eventually().during(Duration.ofMillis(300)).until(() -> !starting.isDone());
+        backend.markUnreachable(null);
+        backend.release();
+
+        assertThat(starting.get(BOUND.toSeconds(), TimeUnit.SECONDS).getBean(EagerReader.class).read)
+                .isEqualTo(new AppState(1, ""));
+    }
+
+    @Test
+    @DisplayName("F37: readiness waits for the replay of a read model in memory, unless it has failed")
+    void replay() {
+        var context = start(Totals.class, "sync.lifecycle.load-stall-timeout=1d");
+        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
+
+        calls.allow(1);
+
+        awaitReady(context);
+        assertThat(context.getBean(Projection.class).status().state()).isEqualTo(ProjectionStatus.State.FAILED);
+    }
+
+    @Test
+    @DisplayName("F37: with lazy initialization, a reactive application opens its injected handles at the start")
+    void lazyReactiveApplication() {
+        new ReactiveWebApplicationContextRunner()
+                .withInitializer(context -> context.getBeanFactory()
+                        .registerSingleton("lazy", new LazyInitializationBeanFactoryPostProcessor()))
+                .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))
+                .withPropertyValues("sync.mode=local")
+                .withBean("reader", Handle.class)
+                .withBean("other", Calls.class)
+                .run(context -> assertThat(context.getBeanFactory().getSingletonNames())
+                        .contains("reader")
+                        .doesNotContain("other"));
+    }
+
+    @Test
     @DisplayName("F28: a constructor that reads during an outage fails the start with an analysis")
     void constructorFails(CapturedOutput output) {
         backend.hold();
@@ -266,9 +327,12 @@ class LoadGateTest {
             var raft = new BackendInfo("raft", true, 1 << 20, Instant.EPOCH, Map.of());
             var redis = new BackendInfo("redis", true, 1 << 20, Instant.EPOCH, Map.of());
 
-            assertThat(patience.lasts(raft, Duration.ofMinutes(4))).isTrue();
-            assertThat(patience.lasts(raft, Duration.ofMinutes(5))).isFalse();
-            assertThat(patience.lasts(redis, Duration.ZERO)).isFalse();
+            assertThat(patience.lasts(redis, true, Duration.ZERO)).isFalse();
+            assertThat(patience.lasts(raft, true, Duration.ofMinutes(4))).isTrue();
+            assertThat(patience.lasts(raft, true, Duration.ofMinutes(5))).isFalse();
+            assertThat(patience.lasts(raft, true, Duration.ZERO))
+                    .as("a later read")
+                    .isFalse();
         }
     }
 
@@ -633,6 +697,47 @@ class LoadGateTest {
         @Bean
         MapReplica<Token> tokens(SyncService service) {
             return service.map(Topic.of(Token.class)).replica();
+        }
+    }
+
+    static class OwnServiceView {
+
+        @Bean
+        SyncRegistry registry(SyncService sync) {
+            SyncRegistry registry = SyncRegistry.using(sync);
+            var unused = registry.instances("orders");
+            return registry;
+        }
+    }
+
+    static class OwnElectionView {
+
+        @Bean
+        ElectionView leader(SyncService sync) {
+            return SyncElections.using(sync).observe("leader");
+        }
+    }
+
+    /** Its only event fails when the test allows the call. */
+    @ImportAutoConfiguration({SyncElectionAutoConfiguration.class, SyncEventAutoConfiguration.class})
+    static class Totals {
+
+        @Bean
+        EventStore<Integer> ledger(SyncService sync) {
+            var ledger =
+                    EventStore.open(sync, "ledger", EventTypes.of(Integer.class).with("amount", Integer.class));
+            ledger.append("a", Expected.any(), List.of(1));
+            return ledger;
+        }
+
+        @Bean
+        Projection totals(EventStore<Integer> ledger, Calls calls) {
+            MemoryReadModel<Integer, Integer> model = MemoryReadModel.of(() -> 0, (sum, event) -> {
+                calls.allowed.acquireUninterruptibly();
+                calls.allow(1); // for a retry
+                throw new IllegalStateException("a faulty handler");
+            });
+            return ledger.projection("totals", model, FailurePolicy.STOP, Duration.ZERO);
         }
     }
 
