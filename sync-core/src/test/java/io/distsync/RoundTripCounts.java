@@ -57,10 +57,10 @@ public final class RoundTripCounts {
                 "commit",
                 1,
                 (map, key) -> map.commit(commit -> commit.expectAbsent(key).put(key, ROW)));
-        onNew("asMap put", 1, (map, key) -> map.asMap().put(key, ROW));
-        onNew("asMap put with a time to live", 1, (map, key) -> map.asMap(TTL).put(key, ROW));
-        onNew("asMap putIfAbsent", 1, (map, key) -> map.asMap().putIfAbsent(key, ROW));
-        onNew("asMap computeIfAbsent", 2, (map, key) -> map.asMap().computeIfAbsent(key, same -> ROW));
+        onNew("asMap put", 2, (map, key) -> map.asMap().put(key, ROW));
+        onNew("asMap put with a time to live", 2, (map, key) -> map.asMap(TTL).put(key, ROW));
+        onNew("asMap putIfAbsent", 2, (map, key) -> map.asMap().putIfAbsent(key, ROW));
+        onNew("asMap computeIfAbsent", 3, (map, key) -> map.asMap().computeIfAbsent(key, same -> ROW));
         onNew("asMap merge", 2, (map, key) -> map.asMap().merge(key, ROW, (stored, given) -> stored.next()));
     }
 

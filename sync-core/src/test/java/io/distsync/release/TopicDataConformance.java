@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.pollinterval.FibonacciPollInterval;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -119,7 +121,11 @@ abstract class TopicDataConformance extends KilledWriter<KilledNode> {
     @Order(Integer.MAX_VALUE) // runs last, when the topics have been idle for long enough
     void versionsGrowAfterIdleTopicWasDropped() {
         for (String topic : killed.idleTopics()) {
-            eventually().until(() -> node.head(topic), Version::isAbsent);
+            // In PostgreSQL a read is a use, so the pauses between the reads must grow.
+            eventually()
+                    .pollInterval(FibonacciPollInterval.fibonacci(TimeUnit.SECONDS))
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> node.head(topic), Version::isAbsent);
             node.increment(topic, 1);
             assertThat(node.head(topic)).isGreaterThan(killed.idle());
         }

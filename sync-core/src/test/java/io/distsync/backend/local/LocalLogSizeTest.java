@@ -21,7 +21,7 @@ class LocalLogSizeTest {
 
     record Board(int moves, List<String> rows) {}
 
-    private static final Topic<Board> BOARD = Topic.of("board", Board.class);
+    private static final Topic<Board> BOARD = Topic.of("board", Board.class).withRetention(Retention.changes(1_000));
 
     private final LogSizeWarnings warnings = new LogSizeWarnings();
     private final LocalSyncBackend backend =
@@ -103,10 +103,12 @@ class LocalLogSizeTest {
     }
 
     @Test
-    void shorterRetentionAvoidsTheWarning() {
-        repeat(600, i -> service.send(BOARD.withRetention(Retention.changes(256)), board(i, 100_000)));
-
+    void defaultRetentionIsReportedOnlyIfItIsStillTooLarge() {
+        repeat(600, i -> service.send(Topic.of("large", Board.class), board(i, 100_000)));
         assertThat(warnings.lines()).isEmpty();
+
+        repeat(300, i -> service.send(Topic.of("huge", Board.class), board(i, 500_000)));
+        assertThat(warnings.lines()).singleElement().asString().contains("'huge'");
     }
 
     private static Board board(int moves, int bytes) {

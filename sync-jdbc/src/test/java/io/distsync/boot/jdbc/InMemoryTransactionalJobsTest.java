@@ -49,6 +49,7 @@ class InMemoryTransactionalJobsTest {
     void onlyTheStoreOfATestFinishesTheRunWithTheTransaction(
             boolean testStore, JobOutcome outcome, CapturedOutput output) {
         new ApplicationContextRunner()
+                .withPropertyValues("sync.mode=local")
                 .withConfiguration(AutoConfigurations.of(
                         DataSourceAutoConfiguration.class,
                         DataSourceTransactionManagerAutoConfiguration.class,

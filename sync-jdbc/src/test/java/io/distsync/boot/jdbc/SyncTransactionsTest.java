@@ -538,6 +538,7 @@ class SyncTransactionsTest {
     @Test
     void applicationStartsInAnotherModeButCannotJoin() {
         new ApplicationContextRunner()
+                .withPropertyValues("sync.mode=local")
                 .withConfiguration(
                         AutoConfigurations.of(SyncAutoConfiguration.class, SyncTransactionsAutoConfiguration.class))
                 .run(local -> assertThatIllegalStateException()

@@ -123,6 +123,7 @@ class FollowScriptTest {
         return SpringApplication.run(
                 NotesApplication.class,
                 "--spring.config.name=none",
+                "--sync.mode=local",
                 "--spring.main.banner-mode=off",
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,

@@ -29,6 +29,7 @@ class HabitWarningsTest {
     private static final String SUSPECT = "is probably not what you mean";
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class, SyncLockAutoConfiguration.class, SyncCacheAutoConfiguration.class))
             .withUserConfiguration(Caching.class)

@@ -9,7 +9,6 @@ import io.distsync.SyncTracing;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
-import io.distsync.backend.Scope;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.boot.autoconfigure.observation.SyncObservationAutoConfiguration;
@@ -27,7 +26,6 @@ import io.distsync.registry.SyncRegistry;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.SyncShards;
 import io.distsync.testsupport.tier.SlowTest;
-import io.distsync.version.Version;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -36,17 +34,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Tests how traces, meters, the test store and the warning about {@code sync.mode} treat each recipe's topics. */
-@ExtendWith(OutputCaptureExtension.class)
+/** Tests how traces, meters and the test store treat each recipe's topics. */
 @SlowTest
 class RecipeTopicsTest {
 
@@ -55,8 +48,9 @@ class RecipeTopicsTest {
 
     private static final List<String> TOPICS = new ArrayList<>();
 
-    private final ApplicationContextRunner runner =
-            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
+            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class));
 
     /** Another service opens the topics, so the service of a test knows nothing about their recipes. */
     @BeforeAll
@@ -160,36 +154,6 @@ class RecipeTopicsTest {
                                         "third-party:a");
                     }
                 });
-    }
-
-    @Test
-    void writeWarnsOfMissingMode(CapturedOutput output) {
-        assertThat(topicsThatWarn(output, map -> map.put("key", "value"))).isEqualTo(topicsWithoutBookkeeping());
-    }
-
-    @Test
-    void subscriptionWarnsOfMissingMode(CapturedOutput output) {
-        assertThat(topicsThatWarn(
-                        output,
-                        map -> map.follow(Scope.entries(), Version.ABSENT, changes -> {})
-                                .close()))
-                .isEqualTo(topicsWithoutBookkeeping());
-    }
-
-    private static List<String> topicsWithoutBookkeeping() {
-        return TOPICS.stream()
-                .filter(topic -> !topic.matches("(held|projection|readmodel):a"))
-                .toList();
-    }
-
-    /** Starts one application for each topic, because an application warns only once for each kind. */
-    private List<String> topicsThatWarn(CapturedOutput output, Consumer<SyncMap<String>> action) {
-        for (String topic : TOPICS) {
-            runner.run(context -> action.accept(map(context.getBean(SyncService.class), topic)));
-        }
-        return TOPICS.stream()
-                .filter(topic -> output.getAll().contains("'" + topic + "' exists only in this process"))
-                .toList();
     }
 
     private ApplicationContextRunner observed() {

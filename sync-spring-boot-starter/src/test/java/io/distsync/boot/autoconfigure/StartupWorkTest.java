@@ -46,6 +46,7 @@ import org.springframework.util.ClassUtils;
 class StartupWorkTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(
                     AutoConfigurations.of(ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
                             .filter(name -> name.startsWith("io.distsync."))

@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.cache.CacheLookup;
 import io.distsync.testsupport.tier.SlowTest;
@@ -32,6 +33,7 @@ class LoaderContextTest {
     private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "none");
 
     private final ApplicationContextRunner plain = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
             .withUserConfiguration(Tenants.class)
             .withPropertyValues(

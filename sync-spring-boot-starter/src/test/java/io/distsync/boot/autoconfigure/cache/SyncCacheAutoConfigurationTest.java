@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
@@ -51,6 +52,7 @@ import tools.jackson.databind.json.JsonMapper;
 class SyncCacheAutoConfigurationTest {
 
     private final ApplicationContextRunner bare = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class));
     private final ApplicationContextRunner caching =
             bare.withUserConfiguration(CachingNodes.Caching.class, Prices.class);

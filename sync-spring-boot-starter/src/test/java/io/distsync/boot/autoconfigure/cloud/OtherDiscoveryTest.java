@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.WebFluxApplications;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
@@ -56,6 +57,7 @@ class OtherDiscoveryTest {
     private final AtomicBoolean isDown = new AtomicBoolean();
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncRegistrationAutoConfiguration.class,

@@ -14,6 +14,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
 import io.distsync.registry.InstanceStatus;
@@ -76,6 +77,7 @@ class SpringCloudTest {
     private final SyncService otherNode = SyncService.using(store);
     private final SyncRegistry registry = SyncRegistry.using(otherNode);
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncRegistrationAutoConfiguration.class,
@@ -389,6 +391,7 @@ class SpringCloudTest {
                         .hasSingleBean(SyncDiscoveryClient.class)
                         .doesNotHaveBean(LoadBalancerConfiguration.class));
         new ApplicationContextRunner()
+                .withInitializer(new LocalModeByDefault())
                 .withConfiguration(
                         AutoConfigurations.of(SyncAutoConfiguration.class, SyncDiscoveryAutoConfiguration.class))
                 .withClassLoader(new FilteredClassLoader("org.springframework.cloud"))

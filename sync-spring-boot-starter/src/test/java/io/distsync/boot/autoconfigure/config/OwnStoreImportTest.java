@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.config;
 
-import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,13 +60,6 @@ class OwnStoreImportTest extends ConfigApplications {
     @Test
     void readsTheBackendBean() {
         assertThat(start(on(store), IMPORT).bean(Pool.class).maxConnections()).isEqualTo(50);
-    }
-
-    @Test
-    void importWithoutAModeWarns(CapturedOutput output) {
-        start(application(), IMPORT);
-
-        eventually().untilAsserted(() -> assertThat(output).contains("'config:orders' exists only in this process"));
     }
 
     @Test

@@ -6,12 +6,15 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.event.SyncEventAutoConfiguration;
 import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
 import io.distsync.boot.internal.EndpointWritesConfiguration;
+import io.distsync.event.EventStore;
+import io.distsync.event.EventTypes;
 import io.distsync.testsupport.tier.SlowTest;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -71,6 +74,8 @@ class EndpointAccessTest {
                 .withInitializer(
                         context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
                 .withBean(RaftSyncBackend.class, EndpointAccessTest::member)
+                .withBean(SyncService.class, SyncService::local)
+                .withUserConfiguration(Ledger.class)
                 .withPropertyValues(
                         "spring.jmx.enabled=true",
                         "management.endpoints.web.exposure.include=*",
@@ -87,6 +92,15 @@ class EndpointAccessTest {
                                         .anyMatch(operation -> operation.getType() != OperationType.READ))
                                 .as("%s has writes", endpoint.getEndpointId())
                                 .isEqualTo(isOpen)));
+    }
+
+    static class Ledger {
+
+        @Bean
+        EventStore<Integer> ledger(SyncService service) {
+            return EventStore.open(
+                    service, "ledger", EventTypes.of(Integer.class).with("amount", Integer.class));
+        }
     }
 
     private static RaftSyncBackend member() {

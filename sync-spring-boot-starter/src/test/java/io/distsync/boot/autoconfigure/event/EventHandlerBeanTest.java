@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.SyncService;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.StatusSection.Level;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.internal.Readiness;
@@ -53,6 +54,7 @@ import reactor.core.publisher.Mono;
 class EventHandlerBeanTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncEventAutoConfiguration.class))
             .withPropertyValues("management.endpoints.web.exposure.include=syncprojections", "sync.timeout=30s")
             .withUserConfiguration(Numbers.class);

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mock;
 
 import io.distsync.SyncService;
 import io.distsync.boot.SqlReadModels;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
@@ -57,6 +58,7 @@ class ReadModelTransactionsTest {
     private final JdbcTransactionManager manager = new JdbcTransactionManager(database);
     private final Writer withTemplate = new Writer(amount -> jdbc.update("INSERT INTO booking VALUES (?)", amount));
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncEventAutoConfiguration.class))
             .withUserConfiguration(Amounts.class);
 

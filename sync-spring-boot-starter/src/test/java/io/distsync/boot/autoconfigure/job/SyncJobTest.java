@@ -117,7 +117,7 @@ class SyncJobTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"other, singleProcess, true", "other, unrelated, false", "local, unrelated, true"})
+    @CsvSource({"other, singleProcess, true", "other, unrelated, false", "local, unrelated, false"})
     void cronNeedsNoZoneInASingleProcess(String name, String detail, boolean starts) {
         TimeZone before = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));

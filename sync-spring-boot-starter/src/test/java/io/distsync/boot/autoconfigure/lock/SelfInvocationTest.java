@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.SyncLocked;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
@@ -63,6 +64,7 @@ class SelfInvocationTest {
     @Test
     void callsThatBypassTheProxyAreReportedOnce(CapturedOutput output) {
         new ApplicationContextRunner()
+                .withInitializer(new LocalModeByDefault())
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
                 .withBean("first", Shipping.class)
                 .withBean("second", Shipping.class)

@@ -13,6 +13,7 @@ import io.distsync.LoggedEvents;
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
@@ -52,6 +53,7 @@ class ShedLockTest {
     final LoggedEvents logged = new LoggedEvents();
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     LifecycleAutoConfiguration.class, SyncAutoConfiguration.class, SyncLockAutoConfiguration.class))
             .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=0s");

@@ -9,6 +9,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.internal.recipe.queue.Contender;
 import io.distsync.lock.LockOptions;
@@ -56,6 +57,7 @@ class SpringIntegrationLocksTest {
     private final SyncLockRegistry otherNode = new SyncLockRegistry(otherLocks, new LockLifecycle());
     private final ExecutorService otherThread = Executors.newSingleThreadExecutor();
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
 
     @AfterEach

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.HoldStatus;
@@ -35,6 +36,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 class SyncLockedAdviceOrderTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
 
     @Test

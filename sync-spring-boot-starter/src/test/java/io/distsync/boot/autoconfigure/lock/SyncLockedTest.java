@@ -13,6 +13,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.Selection;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
@@ -41,6 +42,7 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 class SyncLockedTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
 
     private void run(ContextConsumer<AssertableApplicationContext> test) {

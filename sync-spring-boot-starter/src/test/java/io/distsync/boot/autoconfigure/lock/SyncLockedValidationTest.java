@@ -6,6 +6,7 @@ import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,7 @@ import reactor.core.publisher.Mono;
 class SyncLockedValidationTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncLockAutoConfiguration.class));
 
     @Test

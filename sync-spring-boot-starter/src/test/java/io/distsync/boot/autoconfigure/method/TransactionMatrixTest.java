@@ -15,6 +15,7 @@ import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
@@ -88,6 +89,7 @@ class TransactionMatrixTest {
     private final JdbcTemplate jdbc = new JdbcTemplate(database);
     private final DataSourceTransactionManager manager = new DataSourceTransactionManager(database);
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     SyncAutoConfiguration.class,
                     SyncLockAutoConfiguration.class,

@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lock.LockGrant;
@@ -25,6 +26,7 @@ class LockMetricsTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncMetricsAutoConfiguration.class))
             .withBean(MeterRegistry.class, () -> meters);
 

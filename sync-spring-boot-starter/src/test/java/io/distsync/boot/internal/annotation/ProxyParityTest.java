@@ -16,6 +16,7 @@ import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.SyncShardGroups;
+import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
@@ -108,6 +109,7 @@ class ProxyParityTest {
             LockedListeningInTransaction.class, "lock transaction");
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(new LocalModeByDefault())
             .withConfiguration(AutoConfigurations.of(
                     AopAutoConfiguration.class,
                     SyncAutoConfiguration.class,
