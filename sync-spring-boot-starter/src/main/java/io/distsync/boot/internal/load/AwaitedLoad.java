@@ -28,7 +28,9 @@ public record AwaitedLoad(String name, FirstLoad view, LoadProgress progress) {
             return source.awaitedLoads();
         }
         if (bean instanceof FirstLoad.Holder view) {
-            return Stream.of(ofView(view.firstLoad()));
+            return Stream.of(view.firstLoad())
+                    .filter(load -> load.isAwaited() || load.isDone())
+                    .map(AwaitedLoad::ofView);
         }
         return bean instanceof RecipeMap<?> map ? map.firstLoads().stream().map(AwaitedLoad::ofView) : Stream.empty();
     }

@@ -25,6 +25,7 @@ import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.HoldingBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
+import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.event.SyncEventAutoConfiguration;
 import io.distsync.election.ElectionView;
@@ -248,6 +249,18 @@ class LoadGateTest {
         backend.markUnreachable(Instant.EPOCH);
         assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
         assertThat(output).doesNotContain("gives up");
+    }
+
+    @Test
+    @DisplayName("F37: an optional import keeps its local values during an outage, so its node is ready")
+    void optionalImport() {
+        backend.hold();
+        backend.markUnreachable(Instant.EPOCH);
+
+        var context = start(
+                Importing.class, "spring.config.import=optional:sync:orders", "sync.lifecycle.load-stall-timeout=1d");
+
+        assertThat(readiness(context)).isEqualTo(ACCEPTING_TRAFFIC);
     }
 
     @Test
@@ -699,6 +712,9 @@ class LoadGateTest {
             return service.map(Topic.of(Token.class)).replica();
         }
     }
+
+    @ImportAutoConfiguration(SyncConfigAutoConfiguration.class)
+    static class Importing {}
 
     static class OwnServiceView {
 

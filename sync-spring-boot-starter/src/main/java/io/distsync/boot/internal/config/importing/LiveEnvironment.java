@@ -15,6 +15,7 @@ import io.distsync.config.ConfigStatus;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.LiveConfig;
 import io.distsync.config.SyncConfig;
+import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.log.LogEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,7 @@ public final class LiveEnvironment implements StoreResetListener, AutoCloseable 
         this.binder = binder;
         this.initial = sources.installed();
         this.live = config.watch(initial, this::apply);
+        ((FirstLoad.Holder) live).firstLoad().delayReadinessWhile(() -> false); // The local values apply meanwhile.
         imported.cacheFile().ifPresent(file -> onChange(file::write));
     }
 
