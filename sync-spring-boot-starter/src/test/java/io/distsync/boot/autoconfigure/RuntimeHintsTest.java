@@ -144,6 +144,8 @@ class RuntimeHintsTest {
                         .filter(access -> REFLECTIVE.matcher(target(access)).matches())
                         .map(access -> access.getOriginOwner().getSimpleName() + " " + target(access)))
                 .containsOnly(
+                        // A field that the image lacks leaves its bean lazy.
+                        "InjectionConfiguration java.lang.reflect.Field.getType",
                         // A class that the image lacks costs only a warning, or is no sign of a mode.
                         "MissingModeCheck org.springframework.util.ClassUtils.isPresent",
                         "MissingModeCheck org.springframework.util.ClassUtils.resolveClassName",
