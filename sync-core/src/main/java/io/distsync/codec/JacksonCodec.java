@@ -21,11 +21,10 @@ import tools.jackson.databind.json.JsonMapper;
  * rules apply to an element that has such a property:
  *
  * <ul>
- * <li>An update throws {@link io.distsync.error.NotAppliedException} if it removes the element and adds one of the same class between
- * the same neighbours or to the same set, because this may be one changed element.
- * <li>An update also throws that exception if it swaps the element with another object, because two changes in place look the same.
- * <li>If an update changes the element and also moves it past other elements, the element counts as removed and added. <b>It loses
- * the property.</b>
+ * <li>An update throws {@link io.distsync.error.NotAppliedException} if it removes the element and adds one of the same class to the
+ * same collection, because this may be one changed element. A list may slide: elements leave at one end, and arrive at the other.
+ * <li>It throws in any collection if the added element has the key of the removed one. A key is the first property, an id or a text, if it differs in all elements.
+ * <li>It also throws if it swaps the element with another object, because two changes in place look the same.
  * </ul>
  */
 public final class JacksonCodec implements Codec {

@@ -106,6 +106,22 @@ class GeneratedTypesTest {
             return edited;
         }
 
+        /** A removed element may be an added one of its class, unless the list slides. */
+        private static boolean mayHaveMoved(List<Node> before, List<Node> after) {
+            List<Node> kept = before.stream().filter(after::contains).toList();
+            int dropped = before.size() - kept.size();
+            int arrived = after.size() - kept.size();
+            boolean slides =
+                    (kept.equals(before.subList(dropped, before.size())) && kept.equals(after.subList(0, kept.size())))
+                            || (kept.equals(before.subList(0, kept.size()))
+                                    && kept.equals(after.subList(arrived, after.size())));
+            return !slides
+                    && before.stream()
+                            .filter(old -> !kept.contains(old))
+                            .anyMatch(old -> after.stream()
+                                    .anyMatch(each -> !kept.contains(each) && each.isOther() == old.isOther()));
+        }
+
         private List<Node> editElements(Kind kind, List<Kind> inner, List<Node> before) {
             List<Node> after = new ArrayList<>();
             List<Node> removed = new ArrayList<>(); // in the current gap
@@ -129,6 +145,7 @@ class GeneratedTypesTest {
                     added.clear();
                 }
             }
+            isAmbiguous |= mayHaveMoved(before, after);
             for (int i = after.size(); !mayAdd && i > 1; i--) {
                 after.add(after.remove(random.below(i)));
             }

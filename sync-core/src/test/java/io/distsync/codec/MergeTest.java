@@ -25,9 +25,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonPOJOBuilder;
@@ -320,4 +323,33 @@ class MergeTest {
     record Sparse(int id, @Nullable List<String> tags) {}
 
     record Price(int unitPrice) {}
+
+    record Score(String name, int points) {}
+
+    record Ranking(List<Score> open, List<Score> closed) {}
+
+    private static String rank(String open, String closed) {
+        String stored =
+                "{'open':[{'name':'a','points':3,'x':1},{'name':'b','points':2,'x':2},{'name':'c','points':1,'x':3}],'closed':[]}";
+        return Formats.update(Ranking.class, stored, ranking -> new Ranking(scores(open), scores(closed)));
+    }
+
+    private static List<Score> scores(String text) {
+        return Stream.of(text.split(" "))
+                .filter(each -> !each.isEmpty())
+                .map(each -> new Score(each.substring(0, 1), Integer.parseInt(each.substring(1))))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c9 a3 b2, ''", "b2 c1 a0, ''", "b9 a3 c1, ''", "a3 c1 z0, ''", "a3 b2, c9"})
+    void elementThatMayHaveChangedAndMovedIsRefused(String open, String closed) {
+        assertThatThrownBy(() -> rank(open, closed)).isInstanceOf(NotAppliedException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a3 b2 c1 d0, 3", "a3 c1, 2", "b2 c1 d0, 2", "b2 c1 d3, 2", "c1 d0 e9, 1", "d4 a3 b2, 2"})
+    void appendingRemovingAndASlidingWindowKeepTheOtherElements(String open, int kept) {
+        assertThat(rank(open, "").split("'x'")).hasSize(kept + 1);
+    }
 }

@@ -16,6 +16,7 @@ final class ElementMatching {
     /** The paired neighbours of an unpaired element, as indexes of the old list, or {@link #NONE} at its ends. */
     record Gap(int after, int before) {}
 
+    private final boolean slides;
     private final int[] oldOfNew;
     private final int[] oldOfOld;
     private final Gap[] oldGaps;
@@ -52,6 +53,9 @@ final class ElementMatching {
         }
         oldGaps = gaps(oldOfOld);
         newGaps = gaps(oldOfNew);
+        int kept = (int) Arrays.stream(oldOfOld).filter(index -> index != NONE).count();
+        slides = Arrays.equals(before, before.length - kept, before.length, after, 0, kept)
+                || Arrays.equals(before, 0, kept, after, after.length - kept, after.length);
     }
 
     private void pair(int oldIndex, int newIndex) {
@@ -78,6 +82,11 @@ final class ElementMatching {
     /** Returns the index of the old element that a new one is paired with, or {@link #NONE}. */
     int oldIndexOf(int newIndex) {
         return oldOfNew[newIndex];
+    }
+
+    /** Returns whether elements have only left at one end, and arrived at the other. */
+    boolean slides() {
+        return slides;
     }
 
     boolean isPaired(int oldIndex) {

@@ -19,17 +19,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Copies the unknown properties of a stored value into the JSON of its update.
  *
  * <p>A property or a map key identifies an object, so that object keeps its unknown properties when it changes, unless
  * its class changes. An element of a collection has no identity but its content. It keeps its unknown properties if it
- * is unchanged, wherever it moves. A removed element and an added one may also be one changed element. If they share a
- * gap of the collection, the merge refuses to guess. It also refuses if an object may have taken the place of another one.
+ * is unchanged, wherever it moves. A removed element and an added one may also be one changed element. The merge
+ * refuses to guess if they share a collection that is no sliding window, a gap of it, or the value of a key. It also refuses if an object may have taken the place of another one.
  */
 final class Merge {
+
+    private static final Pattern ID = Pattern.compile("id|key|.*(Id|_id|Key)");
 
     private final JsonForm<?> form;
 
@@ -41,7 +47,7 @@ final class Merge {
 
     private final Map<Part, Integer> contents = new HashMap<>();
 
-    /** The parts that left their place and that arrived at a new one, with the gaps that they touch. */
+    /** The parts that left their place and that arrived at a new one, with their {@link #marks}. */
     private final Map<Part, List<Object>> removed = new LinkedHashMap<>();
 
     private final Map<Part, List<Object>> added = new LinkedHashMap<>();
@@ -67,7 +73,7 @@ final class Merge {
         merge.locate(stored.root(), unknown);
         merge.carry(stored.root(), update.root());
         merge.carryMoved();
-        merge.requireDistinctGaps();
+        merge.requireDistinctMarks();
         merge.requireNoDisplacement();
         return merge.insertInto(update.bytes());
     }
@@ -147,28 +153,57 @@ final class Merge {
         ElementMatching matching = new ElementMatching(
                 olds.stream().mapToInt(this::content).toArray(),
                 news.stream().mapToInt(this::content).toArray());
-        boolean isSet = before.isSet() || after.isSet();
+        boolean isOneGap = before.isSet() || after.isSet() || !matching.slides();
+        Set<Object> keys = keysOf(olds);
         for (int i = 0; i < news.size(); i++) {
             if (matching.oldIndexOf(i) == ElementMatching.NONE) {
-                added.put(news.get(i), gaps(before, isSet ? null : matching.gapOfNew(i), news.get(i)));
+                added.put(
+                        news.get(i), marks(before, isOneGap ? null : matching.gapOfNew(i), news.get(i), name -> true));
             } else {
                 carry(olds.get(matching.oldIndexOf(i)), news.get(i));
             }
         }
         for (int i = 0; i < olds.size(); i++) {
             if (!matching.isPaired(i)) {
-                removed.put(olds.get(i), gaps(before, isSet ? null : matching.gapOfOld(i), olds.get(i)));
+                removed.put(
+                        olds.get(i),
+                        marks(before, isOneGap ? null : matching.gapOfOld(i), olds.get(i), keys::contains));
             }
         }
     }
 
-    /** Names a gap by each of its sides, because a reordering separates them. A set is one gap. */
-    private static List<Object> gaps(Part collection, ElementMatching.@Nullable Gap gap, Part element) {
-        return gap == null
-                ? List.of(List.of(collection, element.type()))
-                : List.of(
+    /** Returns the properties that may identify an element. A number in a later property is more likely a measurement. */
+    private static Set<Object> keysOf(List<Part> elements) {
+        Map<Object, Set<JsonNode>> values = new HashMap<>();
+        for (Part element : elements) {
+            String first = element.json().propertyNames().stream().findFirst().orElse("");
+            element.json()
+                    .propertyStream()
+                    .filter(each -> each.getKey().equals(first)
+                            || ID.matcher(each.getKey()).matches()
+                            || (elements.size() > 1 && each.getValue().isString()))
+                    .forEach(each -> values.computeIfAbsent(each.getKey(), name -> new HashSet<>())
+                            .add(each.getValue()));
+        }
+        values.values().removeIf(distinct -> distinct.size() < elements.size());
+        return values.keySet();
+    }
+
+    /** Returns what a changed element would have in common with its former self: a side of its gap, or the value of a key. */
+    private static List<Object> marks(
+            Part collection, ElementMatching.@Nullable Gap gap, Part element, Predicate<String> isKey) {
+        Stream<Object> gaps = gap == null
+                ? Stream.of(List.of(collection, element.type()))
+                : Stream.of(
                         List.of(collection, element.type(), "after", gap.after()),
                         List.of(collection, element.type(), "before", gap.before()));
+        return Stream.concat(
+                        gaps,
+                        element.json()
+                                .propertyStream()
+                                .filter(each -> isKey.test(each.getKey()))
+                                .map(each -> List.of(element.type(), each.getKey(), each.getValue())))
+                .toList();
     }
 
     /** Pairs the parts that moved unchanged to another collection, key or property. */
@@ -192,7 +227,7 @@ final class Merge {
         }
     }
 
-    private void requireDistinctGaps() {
+    private void requireDistinctMarks() {
         Set<Object> filled = new HashSet<>();
         added.values().forEach(filled::addAll);
         removed.forEach((part, gaps) -> {
