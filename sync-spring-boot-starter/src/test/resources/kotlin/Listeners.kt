@@ -31,7 +31,6 @@ class Blocking {
 
 fun main() {
     val runner = ApplicationContextRunner()
-        .withPropertyValues("sync.json.strict=true")
         .withConfiguration(
             AutoConfigurations.of(
                 JacksonAutoConfiguration::class.java,

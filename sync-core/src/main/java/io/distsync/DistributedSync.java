@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A handle on a topic's state, or on one entry of a map. It reads from a live local view, and writes to the store. {@link #status()} reports whether the view is current. All
- * handles of a topic in one service share one view. They also share a value with only final fields, so callers must not change the list of a
- * record. Handles are thread-safe.
+ * handles of a topic in one service share one view. They also share its value, whose collections are unmodifiable.
+ * Handles are thread-safe.
  */
 public interface DistributedSync<T> extends AutoCloseable {
 

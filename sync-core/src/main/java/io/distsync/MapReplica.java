@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A live local copy of a map that serves reads without I/O. It is thread-safe. The readers of a node share a value with only final fields, so they
- * must not change the list of a record.
+ * A live local copy of a map that serves reads without I/O. It is thread-safe. The readers of a node share its values, whose collections are unmodifiable.
  *
  * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait on an event loop, or
  * once the store has been unreachable for three seconds. Until the view has loaded, such a read throws a transient {@link

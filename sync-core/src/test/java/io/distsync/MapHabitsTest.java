@@ -144,19 +144,6 @@ class MapHabitsTest {
     }
 
     @Test
-    void valueThatComesBackAsAnotherTypeIsReported() {
-        List<Object> values = List.of("text", 1, List.of("text"), 1L, Map.of("id", 1L), new Cart());
-        for (int i = 0; i < values.size(); i++) {
-            node.map(Topic.of("untyped" + i, Object.class)).asMap().put("key", values.get(i));
-        }
-        carts.put("ada", new Cart());
-
-        assertThat(logged.of("sync.map.value_converted"))
-                .extracting(line -> line.replaceAll(".*'(untyped.)'.*", "$1"))
-                .containsExactly("untyped3", "untyped4", "untyped5");
-    }
-
-    @Test
     void viewsOfOneNodeShareTheirLoads() {
         ConcurrentMap<String, Integer> second = node.map(numbers.topic()).asMap();
 

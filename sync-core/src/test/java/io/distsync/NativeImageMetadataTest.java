@@ -78,7 +78,20 @@ class NativeImageMetadataTest {
                         "io.distsync.internal.codec.Outline tools.jackson.databind.ObjectWriter.writeValue",
                         "io.distsync.internal.codec.JsonForm java.lang.Class.getEnumConstants",
                         "io.distsync.internal.codec.StoredEnums java.lang.Class.getEnumConstants",
-                        "io.distsync.internal.codec.TransientProperties java.lang.reflect.Field.getName",
+                        "io.distsync.internal.codec.UnwrappedBeans java.lang.reflect.Field.getType",
+                        "io.distsync.internal.codec.ClearText java.lang.Class.getMethod",
+                        "io.distsync.internal.codec.ClearText java.lang.reflect.Method.invoke",
+                        "io.distsync.internal.value.ContentRecorder java.lang.Class.getDeclaredMethods",
+                        "io.distsync.internal.value.ApplicationFields$1 java.lang.reflect.Field.getName",
+                        "io.distsync.internal.value.ValueTypes java.lang.Class.getRecordComponents",
+                        // A value whose constructor is not registered is copied for each read.
+                        "io.distsync.internal.value.ReadOnly java.lang.reflect.Field.getDeclaringClass",
+                        "io.distsync.internal.value.ReadOnly java.lang.reflect.Field.getName",
+                        "io.distsync.internal.value.ReadOnly$1 java.lang.Class.getDeclaredConstructors",
+                        "io.distsync.internal.value.ReadOnly$1 java.lang.reflect.Field.getGenericType",
+                        "io.distsync.internal.value.ReadOnly$1 java.lang.reflect.Field.getType",
+                        "io.distsync.internal.value.ReadOnly$Conversion java.lang.reflect.Constructor.newInstance",
+                        "io.distsync.internal.value.ReadOnly$Conversion java.lang.reflect.Field.set",
                         // The enum whose class the application passes as the type of its keys.
                         "io.distsync.internal.collection.KeyedMap java.lang.Class.getEnumConstants",
                         // The image builder resolves these lookups, because their arguments are constants.

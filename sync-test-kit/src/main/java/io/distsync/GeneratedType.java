@@ -6,13 +6,11 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -120,10 +118,6 @@ record GeneratedType(List<Layer> layers) {
             case MAP -> TYPES.constructMapType(Map.class, TYPES.constructType(String.class), part);
             default -> TYPES.constructParametricType(layers.get(0).declared, part);
         };
-    }
-
-    boolean hasSettersOrMutableFields() {
-        return !Collections.disjoint(layers, Set.of(Layer.BEAN, Layer.BEAN_WITH_ID, Layer.PUBLIC_FIELD, Layer.SUBTYPE));
     }
 
     Object create(String text) {

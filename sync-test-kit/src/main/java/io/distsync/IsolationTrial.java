@@ -4,6 +4,7 @@ import static io.distsync.Nodes.join;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.version.Version;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class IsolationTrial {
                     changes.forEach(change -> type.spoil(change.versioned().value())));
             for (Step step : steps) {
                 perform(step);
-                spoilIfPrivate(view.get());
+                spoilOrFail(view.get());
                 assertThat(type.textOf(view.get()))
                         .as("the view after %s", step)
                         .isEqualTo(model);
@@ -81,8 +82,8 @@ final class IsolationTrial {
             }
             eventually()
                     .untilAsserted(() -> assertThat(textOf(replica.get(key))).isEqualTo(model));
-            type.spoil(view.get());
-            replica.entries().values().forEach(entry -> type.spoil(entry.value()));
+            replica.entries().values().forEach(entry -> spoilOrFail(entry.value()));
+            assertThat(textOf(replica.get(key))).as("the replica").isEqualTo(model);
             accept("!", map.update(key, appending("!")));
             accept("?", other.update(key, appending("?")));
         }
@@ -197,10 +198,12 @@ final class IsolationTrial {
         type.spoil(result.value());
     }
 
-    private void spoilIfPrivate(Object fromView) {
-        if (type.hasSettersOrMutableFields()) {
-            type.spoil(fromView);
-        }
+    /** A view either refuses the change, or has returned a copy. */
+    private void spoilOrFail(Object fromView) {
+        assertThat(catchThrowable(() -> type.spoil(fromView)))
+                .satisfiesAnyOf(
+                        failure -> assertThat(failure).isNull(),
+                        failure -> assertThat(failure).isInstanceOf(UnsupportedOperationException.class));
     }
 
     private String textOf(Optional<Versioned<Object>> entry) {

@@ -250,6 +250,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Exact values")
+    class ExactValues extends ExactValueConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("ConcurrentMap and whole maps")
     class WholeMaps extends ConcurrentMapConformance {
         @Override

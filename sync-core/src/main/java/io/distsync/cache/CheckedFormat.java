@@ -55,10 +55,28 @@ final class CheckedFormat<V> implements CacheFormat<V> {
             throw new IllegalArgumentException(
                     "a copy would lose " + lost.iterator().next().description());
         }
-        return ByteBuffer.allocate(bytes.length + seal.length)
+        byte[] sealed = ByteBuffer.allocate(bytes.length + seal.length)
                 .put(bytes)
                 .put(seal)
                 .array();
+        String clearText = exact.clearText(value);
+        if (clearText != null) {
+            throw new UnshareableException(clearText, sealed);
+        }
+        return sealed;
+    }
+
+    /** Refuses a value that can be copied, but must not leave the process. */
+    static final class UnshareableException extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1L;
+
+        final transient byte[] bytes;
+
+        UnshareableException(String reason, byte[] bytes) {
+            super(reason);
+            this.bytes = bytes;
+        }
     }
 
     /** The fields of equal messages differ, but their {@code equals} compares everything. */

@@ -44,6 +44,9 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
         }
         try {
             return new ValueSnapshot.Encoded<>(format.encode(value, maxBytes));
+        } catch (CheckedFormat.UnshareableException e) {
+            byte[] bytes = e.bytes;
+            return new ValueSnapshot.Local<>(() -> format.decodeAgain(bytes), e.toString());
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             return copiesAll ? serialize(value, e.toString()) : keepUncopied(value, e.toString());
         }

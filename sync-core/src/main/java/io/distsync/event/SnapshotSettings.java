@@ -95,6 +95,10 @@ record SnapshotSettings<S>(
                 format.encode(aggregate.state()),
                 format.shape(),
                 owner);
+        String clearText = format.clearText(aggregate.state());
+        if (clearText != null) {
+            throw new IllegalArgumentException("a snapshot of " + type.getTypeName() + " is not stored: " + clearText);
+        }
         if (read(topic, snapshot) instanceof Unfit<S> unfit) {
             throw new IllegalArgumentException(
                     "a snapshot of " + type.getTypeName() + " cannot be read back: " + unfit.problem());

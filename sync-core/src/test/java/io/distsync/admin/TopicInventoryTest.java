@@ -23,8 +23,6 @@ import org.junit.jupiter.api.Test;
 @SlowTest
 class TopicInventoryTest {
 
-    record Unstorable(Thread thread) {}
-
     @Test
     void everyClassThatDeclaresAnOwnerIsListedForTheInventoryAndForNativeImages() {
         JavaClasses library = new ClassFileImporter()
@@ -46,18 +44,6 @@ class TopicInventoryTest {
         assertThat(Repository.read(resources
                         + "META-INF/native-image/io.distsync/sync-core-topic-owners/reachability-metadata.json"))
                 .contains(declaring);
-    }
-
-    @Test
-    void objectWithoutAnEncodedFormIsListedButNotOfferedForEditing() {
-        try (SyncService service = SyncService.local()) {
-            service.send(Topic.of("threads", Unstorable.class), new Unstorable(Thread.currentThread()));
-
-            Resource topic = new KindUnderTest(TopicInventory.of(service)).withValues("threads");
-
-            assertThat(KindUnderTest.column(topic, "items", "value")).containsOnlyNulls();
-            assertThat(KindUnderTest.verbs(topic)).containsExactly("delete", "create", "remove");
-        }
     }
 
     @Test

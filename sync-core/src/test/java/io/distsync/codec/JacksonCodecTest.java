@@ -230,8 +230,8 @@ class JacksonCodecTest {
                     .build();
             PayloadFormat<Holder> format = JacksonCodec.using(typing).format(Holder.class);
             assertNoTypeName(format);
-            assertThat(new String(format.encode(new Holder(new Gadget("x"))), StandardCharsets.UTF_8))
-                    .doesNotContain("Gadget");
+            assertThat(new String(format.encode(new Holder(List.of("x"))), StandardCharsets.UTF_8))
+                    .doesNotContain("java.util");
         }
 
         private static void assertNoTypeName(PayloadFormat<Holder> format) {

@@ -174,4 +174,29 @@ class MissingPropertiesTest {
                 .as(json)
                 .isEqualTo(expected);
     }
+
+    record Allowance(int maxItems, int maxUsers) {}
+
+    record Tariff(String name, Allowance daily, Allowance monthly) {}
+
+    record Contract(int id, @JsonUnwrapped Tariff tariff) {}
+
+    record Customer(@JsonUnwrapped Contract contract) {}
+
+    record Billing(@Nullable Tariff offer, Customer customer) {}
+
+    @Test
+    void recordInsideAnUnwrappedRecordTakesItsInitialValue() {
+        String stored = "{'id':1,'name':'a','daily':{'maxItems':5},'monthly':{'maxItems':6}}";
+        Contract initial = new Contract(0, new Tariff("", new Allowance(0, 100), new Allowance(0, 900)));
+        Contract expected = new Contract(1, new Tariff("a", new Allowance(5, 100), new Allowance(6, 900)));
+
+        assertThat(Formats.format(Contract.class).decode(Formats.bytes(stored), () -> initial))
+                .isEqualTo(expected);
+        assertThat(Formats.format(Billing.class)
+                        .decode(
+                                Formats.bytes("{'offer':null,'customer':" + stored + "}"),
+                                () -> new Billing(null, new Customer(initial))))
+                .isEqualTo(new Billing(null, new Customer(expected)));
+    }
 }

@@ -1,6 +1,7 @@
 package io.distsync.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -10,9 +11,12 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.distsync.LoggedEvents;
+import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.PayloadFormat;
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.WebModules.Marked;
+import io.distsync.internal.backend.SimulatedConnection;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.tier.SlowTest;
@@ -28,14 +32,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DefaultTyping;
 import tools.jackson.databind.MapperFeature;
@@ -56,9 +61,6 @@ import tools.jackson.databind.type.LogicalType;
  */
 @SlowTest
 class ShortcutTest {
-
-    @RegisterExtension
-    final LoggedEvents logged = new LoggedEvents();
 
     record Plain<T>(@Nullable T content) {}
 
@@ -205,8 +207,8 @@ class ShortcutTest {
     }
 
     @Test
-    void valueIsTreatedAsIfItCameFirstAndIsReadUnchangedOrReported() {
-        int[] outcomes = new int[3];
+    void valueIsTreatedAsIfItCameFirstAndIsReadUnchangedOrRefused() {
+        int[] outcomes = new int[2];
         RandomTrials.run(Integer.getInteger("sync.test.types", 400), random -> {
             JsonMapper.Builder mapper = JsonMapper.builder();
             int customization = random.below(CUSTOMIZATIONS.size() + 2);
@@ -216,30 +218,60 @@ class ShortcutTest {
             Codec codec = JacksonCodec.using(mapper.build());
             Shape shape = shape(random);
             PayloadFormat<Object> format = codec.format(shape.type());
-            boolean isReported = false;
             for (int i = 0; i < 5; i++) {
                 Object value = shape.values()
                         .get(i == 0 ? 0 : random.below(shape.values().size()));
                 String description = "customization " + customization + ", " + value + " as " + shape.type();
-                long before = warnings();
                 Optional<String> stored = encode(format, value);
-                isReported |= warnings() > before;
 
                 assertThat(stored).as(description).isEqualTo(encode(codec.format(shape.type()), value));
                 boolean isUnchanged = stored.isPresent() && survives(format, value);
-                assertThat(stored.isEmpty() || isUnchanged || isReported)
+                assertThat(stored.isEmpty() || isUnchanged)
                         .as(description + " is stored silently as " + stored)
                         .isTrue();
-                outcomes[stored.isEmpty() ? 0 : isUnchanged ? 1 : 2]++;
+                outcomes[stored.isEmpty() ? 0 : 1]++;
             }
         });
-        assertThat(Arrays.stream(outcomes)).as("refused, unchanged, reported").allMatch(count -> count >= 10);
+        assertThat(Arrays.stream(outcomes)).as("refused, unchanged").allMatch(count -> count >= 10);
     }
 
-    private long warnings() {
-        return Stream.of("sync.type.text_altered", "sync.type.value_altered")
-                .mapToLong(event -> logged.of(event).size())
-                .sum();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyReaderReceivesTheValueOrItsWriteIsRefusedAsByTheCodec(boolean isRemote) {
+        RandomTrials.run(Integer.getInteger("sync.test.types", 100), random -> {
+            JsonMapper.Builder mapper = JsonMapper.builder();
+            CUSTOMIZATIONS.get(random.below(CUSTOMIZATIONS.size())).accept(mapper);
+            Codec codec = JacksonCodec.using(mapper.build());
+            Shape shape = shape(random);
+            Topic<Object> topic = Topic.ofGeneric("state", shape.type());
+            PayloadFormat<Object> reference = codec.format(shape.type());
+            try (LocalSyncBackend store = LocalSyncBackend.create();
+                    SimulatedConnection connection = new SimulatedConnection(store, Duration.ZERO);
+                    SyncService writer = SyncService.builder(isRemote ? connection : store)
+                            .codec(codec)
+                            .build();
+                    SyncService reader = SyncService.builder(isRemote ? connection : store)
+                            .codec(codec)
+                            .build()) {
+                for (Object value : shape.values().stream()
+                        .filter(Objects::nonNull)
+                        .limit(5)
+                        .toList()) {
+                    if (encode(reference, value).isEmpty()) {
+                        assertThatIllegalArgumentException().isThrownBy(() -> writer.send(topic, value));
+                        continue;
+                    }
+                    writer.send(topic, value);
+                    Object decoded = reference.decode(reference.encode(value));
+                    assertThat(List.of(
+                                    writer.optimisticUpdate(topic, same -> same).value(),
+                                    writer.sync(topic).get(),
+                                    reader.fetchLatest(topic).orElseThrow().value()))
+                            .as("%s as %s", value, shape.type())
+                            .allSatisfy(read -> assertThat(spelling(read)).isEqualTo(spelling(decoded)));
+                }
+            }
+        });
     }
 
     private static Optional<String> encode(PayloadFormat<Object> format, @Nullable Object value) {

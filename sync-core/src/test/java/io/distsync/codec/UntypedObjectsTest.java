@@ -1,27 +1,23 @@
 package io.distsync.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.distsync.LoggedEvents;
 import io.distsync.backend.PayloadFormat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.node.JsonNodeFactory;
 
-/** The codec warns if an untyped property turns an object into a map. */
+/** The codec refuses an untyped property that would turn an object into a map. */
 class UntypedObjectsTest {
 
-    private static final String CLASS_LOST = "sync.type.class_lost";
     private static final Details DETAILS = new Details("10.0.0.7");
-
-    @RegisterExtension
-    final LoggedEvents logged = new LoggedEvents();
 
     record Note(Object extra) {}
 
@@ -33,33 +29,37 @@ class UntypedObjectsTest {
 
     @ParameterizedTest
     @MethodSource("holdersOfAnObject")
-    void objectInAnUntypedPropertyIsStoredWithOneWarning(Object extra) {
+    void objectInAnUntypedPropertyIsRefused(Object extra) {
         PayloadFormat<Note> format = JacksonCodec.create().format(Note.class);
         format.encode(new Note("text"));
 
-        byte[] stored = format.encode(new Note(extra));
-        format.encode(new Note(extra));
-
-        assertThat(format.decode(stored).toString()).contains("{address=10.0.0.7}");
-        assertThat(logged.of(CLASS_LOST))
-                .singleElement()
-                .asString()
-                .contains(Note.class.getName(), "'extra", Details.class.getName())
-                .doesNotContain(DETAILS.address());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format.encode(new Note(extra)))
+                .withMessageContainingAll("'extra", Details.class.getName(), "instead of Object")
+                .withMessageNotContaining(DETAILS.address());
     }
 
     @Test
-    void plainJsonAndDeclaredTypesStaySilent() {
+    void plainJsonAndValueTypesAreStored() {
         record Order(Map<String, Object> attributes, Details details, Payment payment) {}
+        Map<String, Object> attributes = Map.of(
+                "count",
+                1L,
+                "at",
+                Instant.EPOCH,
+                "state",
+                Thread.State.NEW,
+                "tags",
+                List.of("a"),
+                "size",
+                Map.of("width", 1.5),
+                "tree",
+                JsonNodeFactory.instance.objectNode().put("a", 1));
+        PayloadFormat<Order> format = JacksonCodec.create().format(Order.class);
 
-        JacksonCodec.create()
-                .format(Order.class)
-                .encode(new Order(
-                        Map.of("count", 1L, "at", Instant.EPOCH, "tags", List.of("a"), "size", Map.of("width", 1.5)),
-                        DETAILS,
-                        new Card("visa")));
+        Order read = format.decode(format.encode(new Order(attributes, DETAILS, new Card("visa"))));
 
-        assertThat(logged.of(CLASS_LOST)).isEmpty();
+        assertThat(read.attributes()).containsEntry("tree", Map.of("a", 1)).containsEntry("state", "NEW");
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)

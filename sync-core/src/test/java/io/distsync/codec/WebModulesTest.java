@@ -11,19 +11,15 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.distsync.LoggedEvents;
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.PayloadFormat;
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.WebModules.Marked;
-import io.distsync.internal.backend.SimulatedConnection;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
@@ -44,11 +40,9 @@ import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.NullSerializer;
 
-/** Another node reads an accepted value unchanged, or the writer has been told. The order of the values is irrelevant. */
+/** Another node reads an accepted value unchanged. The order of the values is irrelevant. */
 class WebModulesTest {
 
-    private static final String TEXT = "sync.type.text_altered";
-    private static final String VALUE = "sync.type.value_altered";
     private static final String PHONE = "13812345678";
 
     @RegisterExtension
@@ -72,66 +66,62 @@ class WebModulesTest {
     static Stream<Arguments> alterations() {
         JacksonModule mask = WebModules.writingMarked(WebModules::mask);
         return Stream.of(
-                boxed(mask, null, PHONE, TEXT),
-                boxed(WebModules.maskingMarkedWriters(), "none", PHONE, TEXT),
-                boxed(WebModules.writingMarked(text -> text.toString().replace("&", "&amp;")), "a", "&", TEXT),
-                boxed(WebModules.readingMarked(String::trim), "a", " a ", TEXT),
-                boxed(WebModules.readingTexts(String::trim), "a", " a ", TEXT),
-                boxed(WebModules.readingTexts(text -> text.isEmpty() ? null : text), "a", "", VALUE),
-                boxed(WebModules.writingMarked(salary -> 0), 0, 5678, VALUE),
-                boxed(WebModules.writingMarked(flag -> false), false, true, VALUE),
-                boxed(WebModules.writingMarked(day -> LocalDate.EPOCH), null, LocalDate.of(1999, 1, 2), VALUE),
+                boxed(mask, null, PHONE),
+                boxed(WebModules.maskingMarkedWriters(), "none", PHONE),
+                boxed(WebModules.writingMarked(text -> text.toString().replace("&", "&amp;")), "a", "&"),
+                boxed(WebModules.readingMarked(String::trim), "a", " a "),
+                boxed(WebModules.readingTexts(String::trim), "a", " a "),
+                boxed(WebModules.readingTexts(text -> text.isEmpty() ? null : text), "a", ""),
+                boxed(WebModules.writingMarked(salary -> 0), 0, 5678),
+                boxed(WebModules.writingMarked(flag -> false), false, true),
+                boxed(WebModules.writingMarked(day -> LocalDate.EPOCH), null, LocalDate.of(1999, 1, 2)),
                 boxed(
                         WebModules.writingMarked(time -> ((LocalDateTime) time).plusHours(8)),
                         null,
-                        LocalDateTime.of(2020, 1, 2, 3, 4),
-                        VALUE),
-                Arguments.of(mask, Bean.class, new Bean(null), new Bean(PHONE), TEXT, "'content'"),
+                        LocalDateTime.of(2020, 1, 2, 3, 4)),
+                Arguments.of(mask, Bean.class, new Bean(null), new Bean(PHONE), "'content'"),
                 Arguments.of(
                         WebModules.writingMarkedElements(WebModules::mask),
                         new GenericType(Box.class, new GenericType(List.class, String.class)),
                         new Box<>(List.of()),
                         new Box<>(List.of(PHONE)),
-                        TEXT,
                         "'content[]'"),
                 quota(WebModules.writingNullAs(Integer.class, 0)),
                 quota(WebModules.module(
                         context -> context.overrideDefaultNullValueSerializer(WebModules.writing(none -> 0)))));
     }
 
-    private static Arguments boxed(JacksonModule module, @Nullable Object intact, Object altered, String event) {
+    private static Arguments boxed(JacksonModule module, @Nullable Object intact, Object altered) {
         return Arguments.of(
                 module,
                 new GenericType(Box.class, altered.getClass()),
                 new Box<>(intact),
                 new Box<>(altered),
-                event,
                 "'content'");
     }
 
     private static Arguments quota(JacksonModule module) {
-        return Arguments.of(module, Quota.class, new Quota("a", 5), new Quota("a", null), VALUE, "'limit'");
+        return Arguments.of(module, Quota.class, new Quota("a", 5), new Quota("a", null), "'limit'");
     }
 
     @ParameterizedTest
     @MethodSource("alterations")
-    void alteredValueIsStoredWithOneWarningWhetherItComesFirstOrLater(
-            JacksonModule module, Type type, Object intact, Object altered, String event, String path) {
+    void alteredValueIsRefusedWhetherItComesFirstOrLater(
+            JacksonModule module, Type type, Object intact, Object altered, String path) {
         PayloadFormat<Object> later = codec(module).format(type);
         later.encode(intact);
         later.encode(intact);
-        assertThat(logged.of(event)).isEmpty();
-        byte[] stored = later.encode(altered);
-        later.encode(altered);
-        assertThat(logged.of(event)).singleElement().asString().contains(path).doesNotContain("5678");
 
-        assertThat(codec(module).format(type).encode(altered)).isEqualTo(stored);
-        assertThat(logged.of(event)).hasSize(2);
-        assertThat(logged.of(event.equals(TEXT) ? VALUE : TEXT)).isEmpty();
+        for (PayloadFormat<Object> format : List.of(later, codec(module).format(type))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> format.encode(altered))
+                    .withMessageContainingAll(path, "Codec bean")
+                    .withMessageNotContaining("5678");
+        }
     }
 
     @Test
-    void roundingAndChosenOmissionsStaySilent() {
+    void roundingAndChosenOmissionsPass() {
         record Offer(
                 @Marked BigDecimal price,
                 @JsonFormat(pattern = "yyyy-MM-dd HH:mm") LocalDateTime time,
@@ -145,17 +135,16 @@ class WebModulesTest {
                 new Offer(new BigDecimal("1.005"), LocalDateTime.of(2020, 1, 2, 3, 4, 5), "secret", Optional.empty());
 
         assertThat(text(format.encode(offer))).contains("1.01");
-        assertThat(logged.of(VALUE)).isEmpty();
     }
 
     @Test
-    void annotatedSerializerThatWritesNullIsReported() {
+    void annotatedSerializerThatWritesNullIsRefused() {
         record Hidden(
                 @JsonSerialize(using = NullSerializer.class) String token) {}
 
-        Formats.format(Hidden.class).encode(new Hidden("secret"));
-
-        assertThat(logged.of(VALUE)).singleElement().asString().contains("'token'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Formats.format(Hidden.class).encode(new Hidden("secret")))
+                .withMessageContaining("'token'");
     }
 
     @Test
@@ -229,45 +218,34 @@ class WebModulesTest {
     }
 
     @Test
-    void maskedUpdateKeepsUnknownProperties() {
-        PayloadFormat<Box<String>> format =
-                codec(WebModules.writingMarked(WebModules::mask)).format(new GenericType(Box.class, String.class));
-
-        byte[] merged = Formats.update(format, Formats.bytes("{'content':'','new':1}"), box -> new Box<>(PHONE));
-
-        assertThat(text(merged)).isEqualTo("{'content':'*******5678','new':1}");
-        assertThat(logged.of(TEXT)).hasSize(1);
-    }
-
-    @Test
-    void omittedPropertyThatReadersFillInIsReported() {
-        try (LocalSyncBackend store = LocalSyncBackend.create();
-                SyncBackend remote = new SimulatedConnection(store, Duration.ZERO);
-                SyncService node = SyncService.builder(remote)
-                        .codec(codec(WebModules.skippingNull()))
-                        .build()) {
-            Topic<Quota> topic = Topic.of("quota", Quota.class);
-            node.send(topic.withInitial(() -> new Quota("a", 100)), new Quota("a", 5));
-            node.send(topic.withName("unlimited").withInitial(() -> new Quota("a", null)), new Quota("a", null));
-            assertThat(logged.of(VALUE)).isEmpty();
-
-            node.send(topic.withInitial(() -> new Quota("a", 100)), new Quota("a", null));
-
-            assertThat(logged.of(VALUE)).singleElement().asString().contains("'limit'", "initial value");
-        }
-    }
-
-    @Test
-    void strictLocalModeAcceptsAnAlteredValue() {
+    void omittedPropertyThatReadersFillInIsRefused() {
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SyncService node = SyncService.builder(store)
-                        .codec(codec(WebModules.writingNullAs(Integer.class, 0)))
-                        .strictTypes(true)
+                        .codec(codec(WebModules.skippingNull()))
                         .build()) {
-            node.send(Topic.of("quota", Quota.class), new Quota("a", 5));
-            node.send(Topic.of("quota", Quota.class), new Quota("a", null));
+            Topic<Quota> topic = Topic.of("quota", Quota.class).withInitial(() -> new Quota("a", 100));
+            node.send(topic, new Quota("a", 5));
+            node.send(topic.withName("unlimited").withInitial(() -> new Quota("a", null)), new Quota("a", null));
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.send(topic, new Quota("a", null)))
+                    .withMessageContainingAll("'limit'", "initial value");
         }
-        assertThat(logged.of(VALUE)).hasSize(1);
+    }
+
+    @Test
+    void readOnlyValueKeepsItsStoredClassNames() {
+        record Cart(List<String> items) {}
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                SyncService node =
+                        SyncService.builder(store).codec(withDefaultTyping()).build()) {
+            SyncMap<Cart> carts = node.map(Topic.of("carts", Cart.class));
+            carts.put("first", new Cart(new ArrayList<>()));
+
+            carts.put("second", carts.sync("first").get());
+
+            assertThat(carts.get("second").orElseThrow().value().items()).isInstanceOf(ArrayList.class);
+        }
     }
 
     record Counted(String name, List<Long> ids, Thread.State state) {
@@ -297,12 +275,7 @@ class WebModulesTest {
     @Test
     void defaultTypingOfAModuleKeepsItsFormAndIsReportedOnce() {
         record Cart(@Nullable List<String> items) {}
-        Codec codec = codec(WebModules.configuring(mapper -> mapper.activateDefaultTyping(
-                BasicPolymorphicTypeValidator.builder()
-                        .allowIfSubType(ArrayList.class)
-                        .build(),
-                DefaultTyping.NON_FINAL,
-                JsonTypeInfo.As.PROPERTY)));
+        Codec codec = withDefaultTyping();
         PayloadFormat<Cart> format = codec.format(Cart.class);
 
         assertThat(text(format.encode(new Cart(new ArrayList<>())))).contains("java.util.ArrayList");
@@ -315,49 +288,12 @@ class WebModulesTest {
                 .contains("default typing", "Spring Security", "Codec", "until they are rewritten");
     }
 
-    /** Has the name of the annotations of JPA and Spring Data. */
-    @Retention(RetentionPolicy.RUNTIME)
-    @interface Transient {}
-
-    static final class Login {
-        private transient String password = "secret";
-
-        @Transient
-        private String pin = "secret";
-
-        @JsonIgnore
-        private transient String ignored = "";
-
-        @JsonProperty
-        private transient String wanted = "";
-
-        public String getPassword() {
-            return password;
-        }
-
-        public String getPin() {
-            return pin;
-        }
-
-        public String getIgnored() {
-            return ignored;
-        }
-
-        @JsonProperty
-        public String getWanted() {
-            return wanted;
-        }
-    }
-
-    @Test
-    void transientFieldWithAGetterIsStoredAndReportedOnce() {
-        assertThat(text(Formats.format(Login.class).encode(new Login()))).contains("'password':'secret'");
-        Formats.format(Login.class).encode(new Login());
-
-        assertThat(logged.of("sync.type.transient_stored"))
-                .singleElement()
-                .asString()
-                .contains("[password, pin]", "@JsonIgnore")
-                .doesNotContain("secret");
+    private static Codec withDefaultTyping() {
+        return codec(WebModules.configuring(mapper -> mapper.activateDefaultTyping(
+                BasicPolymorphicTypeValidator.builder()
+                        .allowIfSubType(ArrayList.class)
+                        .build(),
+                DefaultTyping.NON_FINAL,
+                JsonTypeInfo.As.PROPERTY)));
     }
 }

@@ -1,11 +1,12 @@
 package io.distsync.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.distsync.LoggedEvents;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,11 +36,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
 /** Tests mappers that an application has set up for its web API. */
 class WebSerializersTest {
 
-    private static final String ALTERED = "sync.type.text_altered";
     private static final String PHONE = "13800000000";
-
-    @RegisterExtension
-    final LoggedEvents logged = new LoggedEvents();
 
     static final class Mask extends ValueSerializer<String> {
         @Override
@@ -60,6 +56,12 @@ class WebSerializersTest {
 
     record Team(List<User> members) {}
 
+    record Owner(@JsonIgnoreProperties("orders") User user) {}
+
+    record Single(
+            @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+            List<User> users) {}
+
     record Contacts(
             @JsonSerialize(contentUsing = Mask.class) List<String> phones) {}
 
@@ -77,41 +79,39 @@ class WebSerializersTest {
                 Arguments.of(new User(PHONE), "'phone'"),
                 Arguments.of(new Team(List.of(new User(""), new User(PHONE))), "'members[].phone'"),
                 Arguments.of(new Contacts(List.of(PHONE)), "'phones[]'"),
+                Arguments.of(new Owner(new User(PHONE)), "'user.phone'"),
+                Arguments.of(new Single(List.of(new User(PHONE))), "'users[].phone'"),
                 Arguments.of(new Card(PHONE), "'phone'"));
     }
 
     @ParameterizedTest
     @MethodSource("masked")
-    void maskedTextIsStoredAsBeforeAndReportedOnce(Object value, String path) {
-        PayloadFormat<Object> format = Codec.json().format(value.getClass());
+    void maskedTextIsRefused(Object value, String path) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Codec.json().format(value.getClass()).encode(value))
+                .withMessageContainingAll(path, "Codec bean")
+                .withMessageNotContaining("138");
+    }
 
-        assertThat(format.encode(value))
-                .isEqualTo(format.encode(value))
+    @Test
+    void conversionsThatKeepEachTextPass() {
+        Order order = new Order(1, LocalDateTime.of(2020, 1, 2, 3, 4, 5), "secret", new User("none"));
+
+        assertThat(Codec.json().format(Order.class).encode(order))
                 .asString(StandardCharsets.UTF_8)
-                .contains("****");
-
-        assertThat(logged.of(ALTERED)).singleElement().asString().contains(path).doesNotContain("138");
+                .contains("03:04");
     }
 
     @Test
-    void conversionsThatKeepEachTextAreNotReported() {
-        Codec.json()
-                .format(Order.class)
-                .encode(new Order(1, LocalDateTime.of(2020, 1, 2, 3, 4, 5), "secret", new User("none")));
-
-        assertThat(logged.of(ALTERED)).isEmpty();
-    }
-
-    @Test
-    void untypedLongThatBecomesTextIsReported() {
+    void untypedLongThatBecomesTextIsRefused() {
         record Attributes(Map<String, Long> typed, Map<String, Object> untyped) {}
         PayloadFormat<Attributes> format = JacksonCodec.using(longsAsText()).format(Attributes.class);
 
         format.encode(new Attributes(Map.of("id", 5L), Map.of("count", 5)));
-        assertThat(logged.of(ALTERED)).isEmpty();
 
-        format.encode(new Attributes(Map.of(), Map.of("id", 5L)));
-        assertThat(logged.of(ALTERED)).singleElement().asString().contains("'untyped", "Long", "String");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format.encode(new Attributes(Map.of(), Map.of("id", 5L))))
+                .withMessageContainingAll("'untyped", "Long", "String");
     }
 
     @Test

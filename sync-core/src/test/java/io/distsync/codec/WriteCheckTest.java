@@ -130,7 +130,7 @@ class WriteCheckTest {
     void sortedSetThatLosesItsOrderIsRefused() {
         SortedSet<Integer> descending = new TreeSet<>(Comparator.reverseOrder());
         descending.addAll(List.of(1, 2));
-        assertRefused(new Ranking(new TreeSet<>(List.of(1, 2))), new Ranking(descending), "property 'scores[]'");
+        assertRefused(new Ranking(new TreeSet<>(List.of(1, 2))), new Ranking(descending), "has a comparator");
     }
 
     @Test
@@ -152,8 +152,7 @@ class WriteCheckTest {
     void strictLocalModeChecksEveryValue() {
         Topic<Job> topic = Topic.of("jobs", Job.class);
         try (LocalSyncBackend backend = LocalSyncBackend.create();
-                SyncService service =
-                        SyncService.builder(backend).strictTypes(true).build()) {
+                SyncService service = SyncService.builder(backend).build()) {
             service.send(topic, new Job(null));
             assertThatThrownBy(() -> service.send(topic, new Job(new Running("a"))))
                     .isInstanceOf(IllegalArgumentException.class);

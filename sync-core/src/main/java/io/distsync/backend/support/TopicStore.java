@@ -465,7 +465,7 @@ public final class TopicStore {
         return new TimedPage(page, remaining);
     }
 
-    /** Local mode can hold an object that has no encoded form. */
+    /** Local mode checks only the first value of a plain record, so a later one may have no encoded form. */
     private static int sizeOf(Payload payload) {
         try {
             return payload.bytes().length;

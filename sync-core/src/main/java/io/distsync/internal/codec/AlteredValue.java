@@ -1,9 +1,8 @@
 package io.distsync.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import io.distsync.internal.value.ApplicationFields;
+import io.distsync.internal.value.Classes;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -15,16 +14,20 @@ import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.time.temporal.TemporalQueries;
 import java.util.Date;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.introspect.AnnotatedMember;
 
-/**
- * Finds a change by an accepted conversion that is more than rounding, such as 0 for {@code null}. {@link AlteredText} finds the changes of
- * texts.
- */
+/** Finds a change by an accepted conversion that is more than rounding, such as a masked text, or 0 for {@code null}. */
 final class AlteredValue extends JsonComparison {
+
+    /** Tests whether the enclosing property omits a property of the compared object. */
+    private Predicate<String> isOmitted = name -> false;
 
     AlteredValue(JsonForm<?> form) {
         super(form);
@@ -42,7 +45,13 @@ final class AlteredValue extends JsonComparison {
         if (written instanceof Enum) {
             return !(read instanceof Enum);
         }
-        if (written.getClass() != read.getClass() || written instanceof String || written instanceof TemporalAmount) {
+        if (read instanceof Map && form.layout(written.getClass()).isBean()) {
+            return false;
+        }
+        if (read instanceof String && (written instanceof String || written instanceof Long)) {
+            return false;
+        }
+        if (written.getClass() != read.getClass() || written instanceof TemporalAmount) {
             return true;
         }
         if (written instanceof TemporalAccessor || written instanceof Date) {
@@ -105,14 +114,36 @@ final class AlteredValue extends JsonComparison {
     Difference compareField(Field field, Object written, Object read) {
         ClassLayout layout = form.layout(written.getClass());
         ClassLayout.Property property = layout.propertyOf(field);
-        boolean isChosen = property == null
-                ? layout.isBean() || layout.ignores(field)
-                : Stream.of(JsonIgnoreProperties.class, JsonIncludeProperties.class)
-                                .anyMatch(property.accessor()::hasAnnotation)
-                        || (property.accessor().hasAnnotation(JsonFormat.class)
-                                && property.valueIn(written) != null
-                                && property.valueIn(read) != null);
-        return isChosen ? null : super.compareField(field, written, read);
+        if (property == null) { // Only a serializer for the whole class stores such a field.
+            boolean isAltered = !layout.isBean() && super.compareField(field, written, read) != null;
+            return isAltered ? new Difference("", "is read back as another value") : null;
+        }
+        Predicate<String> ofEnclosing = isOmitted;
+        if (ofEnclosing.test(property.name()) || isChosen(property, written, read)) {
+            return null;
+        }
+        isOmitted = property::omits;
+        Difference difference = super.compareField(field, written, read);
+        isOmitted = ofEnclosing;
+        return difference;
+    }
+
+    /** Returns whether the application has chosen the format of a time or a number, or the keys of a map. */
+    private static boolean isChosen(ClassLayout.Property property, Object written, Object read) {
+        AnnotatedMember accessor = property.accessor();
+        Object value = property.valueIn(written);
+        if (value instanceof Map<?, ?> map
+                && map.keySet().stream().map(String::valueOf).anyMatch(property::omits)) {
+            return true;
+        }
+        return accessor.hasAnnotation(JsonFormat.class)
+                && value != null
+                && property.valueIn(read) != null
+                && Stream.iterate(accessor.getType(), Objects::nonNull, JavaType::getContentType)
+                        .limit(TypeInspection.MAX_DEPTH)
+                        .map(JavaType::getRawClass)
+                        .allMatch(type ->
+                                type != String.class && type != Object.class && (Classes.isJdk(type) || type.isEnum()));
     }
 
     @Override

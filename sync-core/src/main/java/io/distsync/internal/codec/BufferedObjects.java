@@ -25,7 +25,7 @@ final class BufferedObjects extends ValueDeserializerModifier {
         return idMayBeLate && original instanceof BeanDeserializerBase ? new Tracking(original) : original;
     }
 
-    private static final class Tracking extends ObjectDeserializer {
+    static final class Tracking extends ObjectDeserializer {
 
         Tracking(ValueDeserializer<?> delegate) {
             super(delegate);

@@ -90,6 +90,14 @@ final class ClassLayout {
                             && !accessor.getRawType().isArray());
         }
 
+        /** Returns whether an annotation of this property omits a property of its value. */
+        boolean omits(String inner) {
+            JsonIgnoreProperties ignored = accessor.getAnnotation(JsonIgnoreProperties.class);
+            JsonIncludeProperties included = accessor.getAnnotation(JsonIncludeProperties.class);
+            return (ignored != null && List.of(ignored.value()).contains(inner))
+                    || (included != null && !List.of(included.value()).contains(inner));
+        }
+
         boolean isOmittable() {
             return MapperSettings.omitsValues(inclusion.getValueInclusion());
         }
@@ -107,6 +115,7 @@ final class ClassLayout {
     private final Map<String, Property> properties = new LinkedHashMap<>();
     private final Map<String, Property> byField = new HashMap<>();
     private final Set<String> ignoredFields = new HashSet<>();
+    private final Map<String, String> clearTexts = new HashMap<>();
 
     /**
      * Describes a class.
@@ -151,6 +160,7 @@ final class ClassLayout {
             byField.put(definition.hasField() ? definition.getField().getName() : property.internalName(), property);
         }
         findIgnoredFields(config, description.getClassInfo());
+        findClearTexts(description.getClassInfo());
         isPlainRecord = type.isRecord() && read != null && storesEveryComponent() && isHarmless(description);
         isCustomized = !customized.isEmpty();
     }
@@ -193,6 +203,22 @@ final class ClassLayout {
                 ignoredFields.add(name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1));
             }
         }
+    }
+
+    /** Lombok names the getter of a field {@code isNew} as if the property were {@code new}. */
+    private void findClearTexts(AnnotatedClass owner) {
+        for (Field field : ApplicationFields.of(type)) {
+            properties.values().stream()
+                    .filter(property -> field.getName().equalsIgnoreCase(property.internalName())
+                            || field.getName().equals(property.accessor().getName()))
+                    .forEach(property -> clearTexts.computeIfAbsent(
+                            property.name(), name -> ClearText.reason(owner, field, property.accessor())));
+        }
+    }
+
+    /** Returns the names of the properties that must not be stored, with the {@linkplain ClearText reasons}. */
+    Map<String, String> clearTexts() {
+        return clearTexts;
     }
 
     private boolean storesEveryComponent() {

@@ -3,6 +3,7 @@ package io.distsync.internal.codec;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,11 @@ public final class ExactFormat<T> {
                     "a value of " + value.getClass().getName() + " does not survive being stored; " + problem);
         }
         return bytes;
+    }
+
+    /** Returns why a value that has been {@linkplain #encode encoded} must stay in this process, or {@code null} if it may be stored. */
+    public @Nullable String clearText(T value) {
+        return json == null ? null : Objects.toString(ClearText.in(json.usualForm(), value), null);
     }
 
     /**

@@ -33,9 +33,6 @@ class JsonComparison extends ValueComparison {
     /** Whether an accepted conversion may have changed more than the class of an untyped number. */
     boolean mayHaveAcceptedChange;
 
-    /** Whether an object in an untyped property is read as a map. */
-    boolean hasObjectReadAsMap;
-
     JsonComparison(JsonForm<?> form) {
         this.form = form;
     }
@@ -62,7 +59,9 @@ class JsonComparison extends ValueComparison {
                                     == 0);
         }
         if (written.getClass() != read.getClass() && isUntyped(read)) {
-            hasObjectReadAsMap |= read instanceof Map;
+            if (read instanceof Map) {
+                return written instanceof JsonNode;
+            }
             return ApplicationFields.isLeaf(written.getClass())
                     || !form.layout(written.getClass()).hidesFields();
         }

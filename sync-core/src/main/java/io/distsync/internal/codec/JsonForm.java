@@ -30,6 +30,7 @@ final class JsonForm<T> {
     private final BeanClasses beans = new BeanClasses();
     private final StoredProperties properties = new StoredProperties(this::layout, beans::productOf);
     private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
+    private final JavaType root;
     private final JsonMapper mapper;
     private final Customizations customizations;
     private final Json json;
@@ -45,6 +46,7 @@ final class JsonForm<T> {
      * @param mappers returns the builder of a mapper with the given module
      */
     JsonForm(JavaType type, Function<JacksonModule, JsonMapper.Builder> mappers) {
+        root = type;
         mapper = mappers.apply(new StorageModule(this::setUp)).build();
         customizations = new Customizations(
                 mapper,
@@ -75,7 +77,7 @@ final class JsonForm<T> {
         context.addDeserializerModifier(beans.deserializers());
         context.addDeserializers(ExactNumbers.optionals());
         context.addDeserializerModifier(new ExactNumbers());
-        context.addDeserializerModifier(new UnwrappedBeans((type, name) -> knows(beans.productOf(type), name)));
+        context.addDeserializerModifier(new UnwrappedBeans(root, (type, name) -> knows(beans.productOf(type), name)));
     }
 
     // --- values -----------------------------------------------------------------------------------------------------
@@ -161,6 +163,12 @@ final class JsonForm<T> {
                         .limit(TypeInspection.MAX_DEPTH)
                         .anyMatch(type -> type.hasRawClass(constant.getDeclaringClass())))
                 .anyMatch(customizations::convert);
+    }
+
+    /** Returns whether a value that this form has written may have a {@link ClearText}. */
+    boolean mayWriteClearText() {
+        return beans.writtenClasses().stream()
+                .anyMatch(type -> !layout(type).clearTexts().isEmpty());
     }
 
     Customizations customizations() {

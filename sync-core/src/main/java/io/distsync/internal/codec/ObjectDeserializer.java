@@ -44,6 +44,30 @@ abstract class ObjectDeserializer extends DelegatingDeserializer {
     @SuppressWarnings("unchecked") // Jackson declares the method for Object
     public final ValueDeserializer<Object> unwrappingDeserializer(
             DeserializationContext context, NameTransformer names) {
-        return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
+        ValueDeserializer<?> unwrapping = _delegatee.unwrappingDeserializer(context, names);
+        return (ValueDeserializer<Object>) (unwrapping == _delegatee ? unwrapping : new Unwrapped(unwrapping));
+    }
+
+    /** Keeps the place of a read, which Jackson loses when it replays the properties of an unwrapped bean. */
+    private static final class Unwrapped extends ObjectDeserializer {
+
+        Unwrapped(ValueDeserializer<?> delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+            return new Unwrapped(delegate);
+        }
+
+        @Override
+        public Object deserialize(JsonParser parser, DeserializationContext context) {
+            return StoredProperties.isRecording(context) && isAtObject(parser)
+                    ? replay(
+                            buffer(parser, context)
+                                    .overrideParentContext(context.getParser().streamReadContext()),
+                            context)
+                    : super.deserialize(parser, context);
+        }
     }
 }

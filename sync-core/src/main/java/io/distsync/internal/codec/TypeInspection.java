@@ -103,6 +103,7 @@ final class TypeInspection {
 
     private void visitContainer(JavaType type, int depth) {
         isSuspect |= !type.isArrayType() && !CONTAINERS.contains(type.getRawClass());
+        hasFragileValues |= type.hasRawClass(Collection.class); // A set is read as a list.
         shape.append(type.isTypeOrSubTypeOf(Set.class) ? "set<" : type.isReferenceType() ? "optional<" : "<");
         if (type.isMapLikeType()) {
             JavaType key = type.getKeyType();
@@ -119,7 +120,7 @@ final class TypeInspection {
         ClassLayout layout = form.layout(type.getRawClass());
         isSuspect |= !layout.isPlainRecord();
         isCustomized |= layout.isCustomized();
-        hasFragileValues |= layout.mayBeMisread();
+        hasFragileValues |= layout.mayBeMisread() || !layout.clearTexts().isEmpty();
         BeanDescription description = form.describe(type);
         Map<String, JavaType> members = new TreeMap<>();
         for (BeanPropertyDefinition property : description.findProperties()) {

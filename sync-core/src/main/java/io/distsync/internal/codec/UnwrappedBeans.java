@@ -1,14 +1,21 @@
 package io.distsync.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.distsync.internal.value.ApplicationFields;
+import io.distsync.internal.value.ValueTypes;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.util.TokenBuffer;
 
 /** Reports the unknown properties of a bean with a {@link JsonUnwrapped} property, which Jackson skips silently. */
@@ -17,19 +24,34 @@ final class UnwrappedBeans extends ValueDeserializerModifier {
     private static final long serialVersionUID = 1L;
 
     private final transient BiPredicate<Class<?>, String> isKnown;
+    private final transient Set<Class<?>> unwrapped = ConcurrentHashMap.newKeySet();
 
-    UnwrappedBeans(BiPredicate<Class<?>, String> isKnown) {
+    /** Searches the root type, because Jackson may create the deserializer of a bean before it meets the place that unwraps it. */
+    UnwrappedBeans(JavaType root, BiPredicate<Class<?>, String> isKnown) {
+        ValueTypes.namedBy(root, true)
+                .filter(Class::isRecord)
+                .flatMap(type -> ApplicationFields.of(type).stream())
+                .filter(field -> field.isAnnotationPresent(JsonUnwrapped.class))
+                .forEach(field -> unwrapped.add(field.getType()));
         this.isKnown = isKnown;
     }
 
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> original) {
-        boolean unwraps = original instanceof BeanDeserializerBase
-                && description.get().findProperties().stream()
-                        .map(property -> property.getPrimaryMember())
-                        .anyMatch(member -> member != null && member.hasAnnotation(JsonUnwrapped.class));
-        return unwraps ? new Reporting(original) : original;
+        if (!(original instanceof BeanDeserializerBase)) {
+            return original;
+        }
+        List<Class<?>> inner = description.get().findProperties().stream()
+                .filter(property -> property.getPrimaryMember() != null
+                        && property.getPrimaryMember().hasAnnotation(JsonUnwrapped.class))
+                .<Class<?>>map(BeanPropertyDefinition::getRawPrimaryType)
+                .toList();
+        unwrapped.addAll(inner);
+        if (!inner.isEmpty()) {
+            return new Reporting(original);
+        }
+        return unwrapped.contains(description.getBeanClass()) ? new BufferedObjects.Tracking(original) : original;
     }
 
     private final class Reporting extends ObjectDeserializer {

@@ -3,6 +3,7 @@ package io.distsync.internal.codec;
 import io.distsync.internal.value.ApplicationFields;
 import io.distsync.internal.value.Classes;
 import io.distsync.internal.value.Containers;
+import io.distsync.internal.value.Content;
 import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
 import java.net.URL;
@@ -136,6 +137,12 @@ class ValueComparison {
             return compareObjects(written, read);
         } else {
             return acceptsConversion(written, read) ? null : changed(written, read);
+        }
+        Optional<String> lostOrder = difference != null && (read instanceof SortedMap || read instanceof SortedSet)
+                ? Content.of(written).behaviourMissingFrom(read)
+                : Optional.empty();
+        if (lostOrder.isPresent()) {
+            return new Difference("", "changes its order, because " + lostOrder.get());
         }
         if (difference == null && !acceptsOtherCollection() && !kind(written).equals(kind(read))) {
             return changed(written, read);
@@ -306,7 +313,8 @@ class ValueComparison {
         return new Difference(
                 "",
                 "(" + typeOf(written) + ") is read back as " + typeOf(read)
-                        + (losesSubclass ? "; name the subclasses with @JsonTypeInfo and @JsonSubTypes" : ""),
+                        + (losesSubclass ? "; name the subclasses with @JsonTypeInfo and @JsonSubTypes" : "")
+                        + (written != null && read instanceof Map ? "; declare its class instead of Object" : ""),
                 written != null && read != null && !(written instanceof Enum));
     }
 

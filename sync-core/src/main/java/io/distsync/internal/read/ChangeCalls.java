@@ -98,9 +98,6 @@ final class ChangeCalls<V> {
     }
 
     private void remember(Delta<V> change) {
-        if (demand.takesPrevious()) {
-            change.cell().preserve();
-        }
         if (duty != null) {
             removals.remove(change.key());
             if (!change.cell().present()) {

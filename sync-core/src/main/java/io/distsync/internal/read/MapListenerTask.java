@@ -159,11 +159,8 @@ final class MapListenerTask<V> extends ListenerTask<V> {
     private List<MapEntry<V>> inKeyOrder(Step.Jump<V> jump) {
         List<Step.Paged<V>> entries = new ArrayList<>(jump.pages() == null ? Load.asPages(jump.to()) : jump.pages());
         entries.sort(Comparator.comparing(entry -> entry.cell().key()));
-        // A private view has no other reader, and copies would double the heap of its load.
         return DeferredList.of(
-                entries,
-                cursor.view.isShared() ? Step.Paged::readIsolated : Step.Paged::read,
-                entry -> entry.cell().bytesOfCopy());
+                entries, Step.Paged::readIsolated, entry -> entry.cell().bytesOfCopy());
     }
 
     private void reportUnknownRemovals() {

@@ -125,10 +125,6 @@ sealed interface Step<T> {
     /** An entry of a page. */
     record Paged<T>(Cell<T> cell, @Nullable String leaseId) {
 
-        MapEntry<T> read() {
-            return new MapEntry<>(cell.key(), cell.read(), leaseId);
-        }
-
         MapEntry<T> readIsolated() {
             return new MapEntry<>(cell.key(), cell.readIsolated(), leaseId);
         }

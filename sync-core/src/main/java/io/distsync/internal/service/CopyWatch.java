@@ -5,16 +5,15 @@ import io.distsync.internal.context.TopicFormat;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.value.Mutability;
+import io.distsync.internal.value.ReadOnly;
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns once if an application takes the values of a {@link StoreMap} for the stored objects, although they are copies. Thread-safe. */
+/** Warns once if an application takes the beans or arrays of a {@link StoreMap} for the stored objects, although they are copies. Thread-safe. */
 final class CopyWatch<V> {
 
     private static final Logger log = LoggerFactory.getLogger(CopyWatch.class);
@@ -23,15 +22,11 @@ final class CopyWatch<V> {
     private static final int SLOTS = 1_024;
     private static final int MAX_BYTES = 4 << 10;
 
-    /** The number of writes whose values are decoded again. */
-    private static final int CHECKED_WRITES = 100;
-
     /** An object that a thread has received or passed, with the payload that the entry had then. */
     private record Copy<V>(String key, Payload payload, V value, Thread thread) {}
 
     private final TopicFormat<V> format;
     private final LogLimiter logLimiter;
-    private final AtomicInteger checkedWrites = new AtomicInteger();
     private final AtomicReferenceArray<@Nullable SoftReference<Copy<V>>> recent = new AtomicReferenceArray<>(SLOTS);
     private final AtomicReferenceArray<@Nullable SoftReference<Copy<V>>> loaded = new AtomicReferenceArray<>(SLOTS);
     private final AtomicReferenceArray<@Nullable SoftReference<Copy<V>>> byIdentity = new AtomicReferenceArray<>(SLOTS);
@@ -41,11 +36,11 @@ final class CopyWatch<V> {
         this.logLimiter = logLimiter;
     }
 
-    /** Decodes the value of an entry that stays. */
+    /** Returns the read-only value of an entry that stays. */
     V read(String key, Payload stored) {
-        V value = decode(key, stored);
-        remember(key, stored, value);
-        return value;
+        ReadOnly<V> value = format.readOnly(decode(key, stored));
+        remember(key, stored, value.value(), !value.isComplete());
+        return value.value();
     }
 
     /** Decodes a stored value. Warns if the entry is unchanged, although this thread has changed its last copy. */
@@ -89,41 +84,19 @@ final class CopyWatch<V> {
     }
 
     void onWritten(String key, Payload stored, V value) {
-        if (Thread.holdsLock(value) && isCopied(value)) {
+        if (Thread.holdsLock(value) && !Mutability.isImmutable(value)) {
             warn("A value was written inside synchronized (value), which excludes no other thread");
         }
-        if (format.limits().serializes() && checkedWrites.get() < CHECKED_WRITES) {
-            checkedWrites.incrementAndGet();
-            checkConversion(value);
-        }
         forgetOrigin(value);
-        remember(key, stored, value);
+        remember(
+                key,
+                stored,
+                value,
+                stored.knownSize() <= MAX_BYTES && !format.readOnly(value).isComplete());
     }
 
-    private boolean isCopied(V value) {
-        return !Mutability.isImmutable(value) && format.decodedCopy(value) != value;
-    }
-
-    private void checkConversion(V value) {
-        Supplier<V> copies = format.copiesOf(value);
-        V copy = copies.get();
-        if (!value.equals(copy)
-                && copy.equals(copies.get())
-                && logLimiter.isFirst(
-                        LogEvent.MAP_VALUE_CONVERTED, format.topic().name())) {
-            LogEvent.MAP_VALUE_CONVERTED
-                    .on(log)
-                    .log(
-                            "Map '{}' reads a {} back as a {} that is not equal to it. The store keeps only the declared types and"
-                                    + " properties, so declare a record or another exact type instead of Object",
-                            format.givenName(),
-                            value.getClass().getName(),
-                            copy.getClass().getName());
-        }
-    }
-
-    private void remember(String key, Payload stored, V value) {
-        boolean isWatched = stored.knownSize() <= MAX_BYTES && !Mutability.isImmutable(value);
+    private void remember(String key, Payload stored, V value, boolean canChange) {
+        boolean isWatched = canChange && stored.knownSize() <= MAX_BYTES;
         SoftReference<Copy<V>> copy =
                 isWatched ? new SoftReference<>(new Copy<>(key, stored, value, Thread.currentThread())) : null;
         recent.set(slotOf(key), copy);

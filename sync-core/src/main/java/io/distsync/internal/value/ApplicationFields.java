@@ -1,5 +1,6 @@
 package io.distsync.internal.value;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.temporal.TemporalAccessor;
@@ -19,6 +20,7 @@ public final class ApplicationFields {
     private record Facts(
             List<Field> fields,
             List<Field> stored,
+            List<Field> unstored,
             boolean definesEquals,
             boolean isLeaf,
             boolean isScalar,
@@ -42,9 +44,14 @@ public final class ApplicationFields {
                                             TemporalAmount.class)
                                     .anyMatch(scalar -> scalar.isAssignableFrom(type)));
             List<Field> fields = find(type);
+            JsonIgnoreProperties annotation = type.getAnnotation(JsonIgnoreProperties.class);
+            List<String> ignored = annotation == null ? List.of() : List.of(annotation.value());
             return new Facts(
                     fields,
                     fields.stream().filter(field -> !isTransient(field)).toList(),
+                    fields.stream()
+                            .filter(field -> isTransient(field) || ignored.contains(field.getName()))
+                            .toList(),
                     findEquals(type),
                     isEnum || (Classes.isJdk(type) && !Containers.isContainer(type)),
                     isScalar,
@@ -96,6 +103,11 @@ public final class ApplicationFields {
                 || Arrays.stream(field.getAnnotations())
                         .map(annotation -> annotation.annotationType().getSimpleName())
                         .anyMatch(name -> name.equals("JsonIgnore") || name.equals("Transient"));
+    }
+
+    /** Returns whether neither the field nor its class says that it is not stored. */
+    static boolean isStored(Class<?> type, Field field) {
+        return !FACTS.get(type).unstored().contains(field);
     }
 
     /** Returns a hash of the texts, integers and constants in an object, which a conversion rarely changes. */

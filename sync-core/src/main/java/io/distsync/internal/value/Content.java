@@ -77,7 +77,7 @@ public final class Content {
         return root != null;
     }
 
-    /** Returns whether the object has a collection that sorts or evicts, or two references to one mutable part. */
+    /** Returns whether the object has a collection that has a comparator or evicts. */
     public boolean hasBehaviour() {
         return !behaviours.isEmpty();
     }

@@ -36,19 +36,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an object can change. The verdict depends on the object and not on its declared type, because a {@code List} may be
- * an {@code ArrayList} or come from {@code List.of}. An object that this class cannot see through is {@link #MUTABLE}.
+ * Tells whether an object can change. The verdict depends on the object and not on its declared type, because a {@code List} may be
+ * an {@code ArrayList} or come from {@code List.of}. An object that this class cannot see through is mutable.
  */
-public enum Mutability {
-
-    /** Nothing that the object refers to can change. */
-    IMMUTABLE,
-
-    /** All fields are final, but the object refers to a modifiable collection or an array. */
-    MUTABLE_CONTAINERS,
-
-    /** The object is a modifiable collection or an array, or some part of it has a setter or a field that is not final. */
-    MUTABLE;
+public final class Mutability {
 
     private static final List<Class<?>> JDK_CONSTANTS = List.of(
             String.class,
@@ -92,8 +83,7 @@ public enum Mutability {
         ALWAYS_IMMUTABLE,
         FINAL_FIELDS,
         IMMUTABLE_CONTAINER,
-        MODIFIABLE_CONTAINER,
-        ALWAYS_MUTABLE
+        MUTABLE
     }
 
     private static final ClassValue<Kind> KINDS = new ClassValue<>() {
@@ -102,7 +92,7 @@ public enum Mutability {
             try {
                 return kindOf(type);
             } catch (LinkageError e) { // a field names a class of an absent library
-                return Kind.ALWAYS_MUTABLE;
+                return Kind.MUTABLE;
             }
         }
     };
@@ -124,33 +114,35 @@ public enum Mutability {
         }
     };
 
-    /** Returns how the object can change. */
-    public static Mutability of(Object value) {
-        return inspect(value, MUTABLE);
-    }
+    private Mutability() {}
 
-    /** Returns whether the object is {@link #IMMUTABLE}. The search ends at the first part that can change. */
+    /** Returns whether nothing that the object refers to can change. */
     public static boolean isImmutable(Object value) {
-        return inspect(value, MUTABLE_CONTAINERS) == IMMUTABLE;
-    }
-
-    private static Mutability inspect(Object value, Mutability decisive) {
         try {
-            return switch (KINDS.get(value.getClass())) {
-                case ALWAYS_IMMUTABLE -> IMMUTABLE;
-                case MODIFIABLE_CONTAINER, ALWAYS_MUTABLE -> MUTABLE;
-                case FINAL_FIELDS, IMMUTABLE_CONTAINER -> new Search(decisive).run(value);
-            };
+            Kind kind = KINDS.get(value.getClass());
+            return kind == Kind.ALWAYS_IMMUTABLE || (kind != Kind.MUTABLE && new Search().visit(value, false));
         } catch (RuntimeException
                 | LinkageError
                 | StackOverflowError e) { // changed by another thread, or nested too deeply
-            return MUTABLE;
+            return false;
         }
     }
 
     /** Returns whether the class is a primitive, an enum or an immutable class of the JDK without parts. */
     static boolean isConstant(Class<?> type) {
         return ApplicationFields.isLeaf(type) && KINDS.get(type) == Kind.ALWAYS_IMMUTABLE;
+    }
+
+    static boolean isAlwaysImmutable(Class<?> type) {
+        return KINDS.get(type) == Kind.ALWAYS_IMMUTABLE;
+    }
+
+    static boolean isBuiltOfFinalFields(Class<?> type) {
+        return KINDS.get(type) == Kind.FINAL_FIELDS;
+    }
+
+    static boolean isImmutableContainer(Class<?> type) {
+        return KINDS.get(type) == Kind.IMMUTABLE_CONTAINER;
     }
 
     private static Kind kindOf(Class<?> type) {
@@ -161,9 +153,9 @@ public enum Mutability {
             return Kind.IMMUTABLE_CONTAINER;
         }
         if (type.isArray() || Classes.isJdk(type)) {
-            return ApplicationFields.isLeaf(type) ? Kind.ALWAYS_MUTABLE : Kind.MODIFIABLE_CONTAINER;
+            return Kind.MUTABLE;
         }
-        return hasOnlyFinalFields(type) && !hasSetter(type) ? Kind.FINAL_FIELDS : Kind.ALWAYS_MUTABLE;
+        return hasOnlyFinalFields(type) && !hasSetter(type) ? Kind.FINAL_FIELDS : Kind.MUTABLE;
     }
 
     private static boolean isAlwaysImmutable(Class<?> type, Set<Class<?>> visited) {
@@ -195,28 +187,17 @@ public enum Mutability {
                         SETTER.matcher(method.getName()).matches() && !Modifier.isStatic(method.getModifiers()));
     }
 
-    /** A depth-first search for the most mutable part of one object. */
+    /** A depth-first search for a mutable part of one object. */
     private static final class Search {
 
         /** A small object needs no set. The set ends cycles, and keeps the search of shared parts linear. */
         private static final int UNTRACKED_PARTS = 64;
 
-        private final Mutability decisive;
-        private Mutability found = IMMUTABLE;
         private @Nullable Set<Object> visited;
         private int parts;
 
-        Search(Mutability decisive) {
-            this.decisive = decisive;
-        }
-
-        Mutability run(Object value) {
-            visit(value, false);
-            return found;
-        }
-
-        /** Returns whether the search must continue. */
-        private boolean visit(@Nullable Object part, boolean hasImmutableElements) {
+        /** Returns whether the part is immutable. */
+        boolean visit(@Nullable Object part, boolean hasImmutableElements) {
             if (part == null || part instanceof String) {
                 return true;
             }
@@ -227,10 +208,7 @@ public enum Mutability {
             if (kind == Kind.FINAL_FIELDS) {
                 return visitFields(part);
             }
-            if (kind != Kind.IMMUTABLE_CONTAINER) {
-                found = kind == Kind.ALWAYS_MUTABLE ? MUTABLE : MUTABLE_CONTAINERS;
-            }
-            return found.compareTo(decisive) < 0 && (hasImmutableElements || visitElements(part));
+            return kind == Kind.IMMUTABLE_CONTAINER && (hasImmutableElements || visitElements(part));
         }
 
         private boolean isVisited(Object part) {
@@ -261,10 +239,7 @@ public enum Mutability {
             if (container instanceof Map<?, ?> map) {
                 return visitElements(map.keySet()) && visitElements(map.values());
             }
-            if (container instanceof Optional<?> optional) {
-                return visit(optional.orElse(null), false);
-            }
-            return !(container instanceof Object[] array) || visitElements(Arrays.asList(array));
+            return visit(((Optional<?>) container).orElse(null), false);
         }
     }
 }

@@ -61,7 +61,7 @@ record UpdateRun<T>(T result, @Nullable Payload changed) {
     /** Different objects have the same bytes if they differ only in what the codec omits or converts. */
     private static <T> @Nullable Payload payloadIfChanged(TopicFormat<T> format, T value, @Nullable Payload stored) {
         Payload payload = format.payload(value, stored);
-        return stored != null && format.limits().serializes() && Arrays.equals(payload.bytes(), stored.bytes())
+        return stored != null && format.comparesBytesOf(payload) && Arrays.equals(payload.bytes(), stored.bytes())
                 ? null
                 : payload;
     }

@@ -80,7 +80,6 @@ class TopicRuntimesTest {
                         1,
                         256,
                         TopicOptions.defaults().retention(),
-                        false,
                         false));
         for (int i = 0; i < 100; i++) {
             Topic<Counter> room = ROOM.withName("room:" + i);

@@ -31,17 +31,16 @@ class MutabilityTest {
         }
     }
 
-    private static void assertAll(Mutability expected, Object... values) {
+    private static void assertAll(boolean expected, Object... values) {
         for (int i = 0; i < values.length; i++) {
-            assertThat(Mutability.of(values[i])).as("value %d", i).isEqualTo(expected);
-            assertThat(Mutability.isImmutable(values[i])).isEqualTo(expected == Mutability.IMMUTABLE);
+            assertThat(Mutability.isImmutable(values[i])).as("value %d", i).isEqualTo(expected);
         }
     }
 
     @Test
     void finalFieldsOfImmutablePartsAreImmutable() {
         assertAll(
-                Mutability.IMMUTABLE,
+                true,
                 "text",
                 Instant.EPOCH,
                 new Holder(null),
@@ -52,7 +51,7 @@ class MutabilityTest {
     @Test
     void modifiableContainerIsFoundAtAnyDepth() {
         assertAll(
-                Mutability.MUTABLE_CONTAINERS,
+                false,
                 new Names(new ArrayList<>()),
                 new Names(Collections.unmodifiableList(new ArrayList<>())),
                 new Groups(List.of(new ArrayList<>())),
@@ -69,9 +68,7 @@ class MutabilityTest {
             }
         };
 
-        assertAll(Mutability.MUTABLE, new ArrayList<>(), new Attributes(), capturing, new Holder(new Object[] {
-            new AtomicLong()
-        }));
+        assertAll(false, new ArrayList<>(), new Attributes(), capturing, new Holder(new Object[] {new AtomicLong()}));
     }
 
     @Test
@@ -87,8 +84,8 @@ class MutabilityTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertAll(Mutability.MUTABLE_CONTAINERS, new Holder(cycle));
-        assertAll(Mutability.IMMUTABLE, doubled);
-        assertAll(Mutability.MUTABLE, chain);
+        assertAll(false, new Holder(cycle));
+        assertAll(true, doubled);
+        assertAll(false, chain);
     }
 }

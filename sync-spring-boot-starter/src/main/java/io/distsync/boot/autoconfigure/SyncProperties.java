@@ -194,9 +194,8 @@ public record SyncProperties(
      *
      * @param mapperSettings Whether the stored values come from release 0.1.0, which omitted values by the default inclusion of the
      *     application's JsonMapper. A missing object is then read as null, instead of the initial value.
-     * @param strict Whether local mode rejects types that could not be stored in Redis, instead of logging a warning.
      */
-    public record Json(boolean mapperSettings, boolean strict) {}
+    public record Json(boolean mapperSettings) {}
 
     /**
      * Properties of the threads that wait for the store.

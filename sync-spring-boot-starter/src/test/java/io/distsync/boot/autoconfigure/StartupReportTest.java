@@ -271,7 +271,7 @@ class StartupReportTest {
                         "sync.enabled=true",
                         "sync.prefix=shop:",
                         "sync.maxPayloadSize=2MB",
-                        "sync.json.strict=true",
+                        "sync.json.mapper-settings=true",
                         "sync.circuit-breaker.enabled=false",
                         "sync.registry.register=false",
                         "sync.registry.id=node",

@@ -158,15 +158,11 @@ class SyncAutoConfigurationTest {
     record Noted(int counter, @Nullable String note) {}
 
     @Test
-    void strictLocalModeRejectsTypesThatCannotBeStored() {
+    void localModeRejectsTypesThatCannotBeStored() {
         Topic<Runnable> topic = Topic.of("runnable", Runnable.class);
-        runner.run(context -> assertThat(
-                        context.getBean(SyncService.class).send(topic, () -> {}).present())
-                .isTrue());
-        runner.withPropertyValues("sync.json.strict=true")
-                .run(context -> assertThatThrownBy(
-                                () -> context.getBean(SyncService.class).send(topic, () -> {}))
-                        .isInstanceOf(IllegalArgumentException.class));
+        runner.run(context -> assertThatThrownBy(
+                        () -> context.getBean(SyncService.class).send(topic, () -> {}))
+                .isInstanceOf(IllegalArgumentException.class));
     }
 
     @Test
