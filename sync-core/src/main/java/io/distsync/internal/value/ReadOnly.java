@@ -99,7 +99,7 @@ public record ReadOnly<T>(T value, boolean isComplete) {
         private boolean isComplete = true;
 
         /** Keeps two references to one object together. An object whose conversion has not ended maps to this instance. */
-        private final Map<Object, Object> converted = new IdentityHashMap<>(4);
+        private final IdentityHashMap<Object, Object> converted = new IdentityHashMap<>(4);
 
         Conversion(boolean wraps) {
             this.wraps = wraps;
