@@ -5,22 +5,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 
-/**
- * Pairs the equal elements of a list before and after an update. The unpaired elements lie in <em>gaps</em> between
- * paired ones. An old and a new element in the same gap may be one element that the update has changed.
- */
+/** Pairs the equal elements of a list before and after an update. */
 final class ElementMatching {
 
     static final int NONE = -1;
 
-    /** The paired neighbours of an unpaired element, as indexes of the old list, or {@link #NONE} at its ends. */
-    record Gap(int after, int before) {}
-
     private final boolean slides;
     private final int[] oldOfNew;
     private final int[] oldOfOld;
-    private final Gap[] oldGaps;
-    private final Gap[] newGaps;
 
     /** Pairs the elements. Equal numbers stand for equal elements. */
     ElementMatching(int[] before, int[] after) {
@@ -51,32 +43,19 @@ final class ElementMatching {
                 pair(previous, i);
             }
         }
-        oldGaps = gaps(oldOfOld);
-        newGaps = gaps(oldOfNew);
         int kept = (int) Arrays.stream(oldOfOld).filter(index -> index != NONE).count();
-        slides = Arrays.equals(before, before.length - kept, before.length, after, 0, kept)
-                || Arrays.equals(before, 0, kept, after, after.length - kept, after.length);
+        int dropped = before.length - kept;
+        int arrived = after.length - kept;
+        boolean keepsAnEnd = Arrays.equals(before, 0, kept, after, 0, kept)
+                || Arrays.equals(before, dropped, before.length, after, arrived, after.length);
+        slides = !keepsAnEnd
+                && (Arrays.equals(before, dropped, before.length, after, 0, kept)
+                        || Arrays.equals(before, 0, kept, after, arrived, after.length));
     }
 
     private void pair(int oldIndex, int newIndex) {
         oldOfNew[newIndex] = oldIndex;
         oldOfOld[oldIndex] = oldIndex;
-    }
-
-    private static Gap[] gaps(int[] paired) {
-        Gap[] gaps = new Gap[paired.length];
-        int from = 0;
-        for (int i = 0; i <= paired.length; i++) {
-            if (i == paired.length || paired[i] != NONE) {
-                Arrays.fill(
-                        gaps,
-                        from,
-                        i,
-                        new Gap(from == 0 ? NONE : paired[from - 1], i == paired.length ? NONE : paired[i]));
-                from = i + 1;
-            }
-        }
-        return gaps;
     }
 
     /** Returns the index of the old element that a new one is paired with, or {@link #NONE}. */
@@ -91,13 +70,5 @@ final class ElementMatching {
 
     boolean isPaired(int oldIndex) {
         return oldOfOld[oldIndex] != NONE;
-    }
-
-    Gap gapOfOld(int oldIndex) {
-        return oldGaps[oldIndex];
-    }
-
-    Gap gapOfNew(int newIndex) {
-        return newGaps[newIndex];
     }
 }

@@ -31,7 +31,7 @@ import tools.jackson.databind.JsonNode;
  * <p>A property or a map key identifies an object, so that object keeps its unknown properties when it changes, unless
  * its class changes. An element of a collection has no identity but its content. It keeps its unknown properties if it
  * is unchanged, wherever it moves. A removed element and an added one may also be one changed element. The merge
- * refuses to guess if they share a collection that is no sliding window, a gap of it, or the value of a key. It also refuses if an object may have taken the place of another one.
+ * refuses to guess if they share a collection that is no sliding window, or the value of a key. It also refuses if an object may have taken the place of another one.
  */
 final class Merge {
 
@@ -153,21 +153,18 @@ final class Merge {
         ElementMatching matching = new ElementMatching(
                 olds.stream().mapToInt(this::content).toArray(),
                 news.stream().mapToInt(this::content).toArray());
-        boolean isOneGap = before.isSet() || after.isSet() || !matching.slides();
+        Part place = before.isSet() || after.isSet() || !matching.slides() ? before : null;
         Set<Object> keys = keysOf(olds);
         for (int i = 0; i < news.size(); i++) {
             if (matching.oldIndexOf(i) == ElementMatching.NONE) {
-                added.put(
-                        news.get(i), marks(before, isOneGap ? null : matching.gapOfNew(i), news.get(i), name -> true));
+                added.put(news.get(i), marks(place, news.get(i), name -> true));
             } else {
                 carry(olds.get(matching.oldIndexOf(i)), news.get(i));
             }
         }
         for (int i = 0; i < olds.size(); i++) {
             if (!matching.isPaired(i)) {
-                removed.put(
-                        olds.get(i),
-                        marks(before, isOneGap ? null : matching.gapOfOld(i), olds.get(i), keys::contains));
+                removed.put(olds.get(i), marks(place, olds.get(i), keys::contains));
             }
         }
     }
@@ -189,16 +186,10 @@ final class Merge {
         return values.keySet();
     }
 
-    /** Returns what a changed element would have in common with its former self: a side of its gap, or the value of a key. */
-    private static List<Object> marks(
-            Part collection, ElementMatching.@Nullable Gap gap, Part element, Predicate<String> isKey) {
-        Stream<Object> gaps = gap == null
-                ? Stream.of(List.of(collection, element.type()))
-                : Stream.of(
-                        List.of(collection, element.type(), "after", gap.after()),
-                        List.of(collection, element.type(), "before", gap.before()));
-        return Stream.concat(
-                        gaps,
+    /** Returns what a changed element would have in common with its former self: its collection, unless that slides, or a key. */
+    private static List<Object> marks(@Nullable Part collection, Part element, Predicate<String> isKey) {
+        return Stream.<Object>concat(
+                        Stream.ofNullable(collection).map(same -> List.of(same, element.type())),
                         element.json()
                                 .propertyStream()
                                 .filter(each -> isKey.test(each.getKey()))
@@ -230,8 +221,8 @@ final class Merge {
     private void requireDistinctMarks() {
         Set<Object> filled = new HashSet<>();
         added.values().forEach(filled::addAll);
-        removed.forEach((part, gaps) -> {
-            if (gaps.stream().anyMatch(filled::contains)) {
+        removed.forEach((part, marks) -> {
+            if (marks.stream().anyMatch(filled::contains)) {
                 refuseIfUnknownIn(part, "that the update changes or replaces inside a collection");
             }
         });

@@ -45,29 +45,35 @@ abstract class ObjectDeserializer extends DelegatingDeserializer {
     public final ValueDeserializer<Object> unwrappingDeserializer(
             DeserializationContext context, NameTransformer names) {
         ValueDeserializer<?> unwrapping = _delegatee.unwrappingDeserializer(context, names);
-        return (ValueDeserializer<Object>) (unwrapping == _delegatee ? unwrapping : new Unwrapped(unwrapping));
+        return (ValueDeserializer<Object>) (unwrapping == _delegatee ? unwrapping : new Tracking(unwrapping, true));
     }
 
-    /** Keeps the place of a read, which Jackson loses when it replays the properties of an unwrapped bean. */
-    private static final class Unwrapped extends ObjectDeserializer {
+    /** Keeps the place of a read, which Jackson loses when it replays properties. An unwrapped bean has the place of its owner. */
+    static final class Tracking extends ObjectDeserializer {
 
-        Unwrapped(ValueDeserializer<?> delegate) {
+        private final boolean isUnwrapped;
+
+        Tracking(ValueDeserializer<?> delegate, boolean isUnwrapped) {
             super(delegate);
+            this.isUnwrapped = isUnwrapped;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new Unwrapped(delegate);
+            return new Tracking(delegate, isUnwrapped);
         }
 
         @Override
         public Object deserialize(JsonParser parser, DeserializationContext context) {
-            return StoredProperties.isRecording(context) && isAtObject(parser)
-                    ? replay(
-                            buffer(parser, context)
-                                    .overrideParentContext(context.getParser().streamReadContext()),
-                            context)
-                    : super.deserialize(parser, context);
+            if (!StoredProperties.isRecording(context) || !isAtObject(parser)) {
+                return super.deserialize(parser, context);
+            }
+            TokenBuffer object = buffer(parser, context);
+            return replay(
+                    isUnwrapped
+                            ? object.overrideParentContext(context.getParser().streamReadContext())
+                            : object,
+                    context);
         }
     }
 }

@@ -51,7 +51,9 @@ final class UnwrappedBeans extends ValueDeserializerModifier {
         if (!inner.isEmpty()) {
             return new Reporting(original);
         }
-        return unwrapped.contains(description.getBeanClass()) ? new BufferedObjects.Tracking(original) : original;
+        return unwrapped.contains(description.getBeanClass())
+                ? new ObjectDeserializer.Tracking(original, false)
+                : original;
     }
 
     private final class Reporting extends ObjectDeserializer {
