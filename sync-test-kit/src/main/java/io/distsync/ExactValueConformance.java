@@ -48,6 +48,7 @@ abstract class ExactValueConformance {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // The array is the subject of a test.
     record Photo(byte[] pixels, List<String> labels) {}
 
     record Tags(Set<String> names) {}
