@@ -69,6 +69,9 @@ abstract class ObjectDeserializer extends DelegatingDeserializer {
                 return super.deserialize(parser, context);
             }
             TokenBuffer object = buffer(parser, context);
+            if (parser.currentToken() == null) {
+                object.writeEndObject(); // Jackson 3.0 leaves the object of an unwrapped record open.
+            }
             return replay(
                     isUnwrapped
                             ? object.overrideParentContext(context.getParser().streamReadContext())
