@@ -86,7 +86,8 @@ class RaftFormatTest {
             WrittenSample before = WrittenSample.write(cluster.on("c"), "before");
             cluster.restart("a", NEW);
             cluster.restart("b", NEW);
-            cluster.restart("c", new Release(release)); // It no longer leads.
+            cluster.kill(List.of("c"));
+            cluster.start("c", new Release(release)); // It no longer leads, and may never be ready.
 
             write(cluster, "a");
             eventually("the topic is removed")
@@ -95,7 +96,8 @@ class RaftFormatTest {
             WrittenSample beside = WrittenSample.write(cluster.on("b"), "beside");
             eventually().until(cluster.on("a")::memberStates, List.of("up", "up", "unreachable")::equals);
 
-            cluster.restart("c", NEW);
+            cluster.kill(List.of("c"));
+            cluster.start("c", NEW);
             cluster.awaitStatus("c", "is ready", RaftStatus::ready);
             for (String member : cluster.names()) {
                 before.assertWholeOn(cluster.on(member));
