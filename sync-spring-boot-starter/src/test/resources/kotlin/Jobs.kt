@@ -67,6 +67,7 @@ class Application {
 }
 
 fun main() {
+    System.setProperty("sync.mode", "local")
     AnnotationConfigApplicationContext(Application::class.java, Plain::class.java).use { context ->
         val jobs = context.getBean(SyncJobs::class.java)
         for (job in jobs.status()) {

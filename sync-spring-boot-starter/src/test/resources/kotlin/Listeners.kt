@@ -30,7 +30,7 @@ class Blocking {
 }
 
 fun main() {
-    val runner = ApplicationContextRunner()
+    val runner = ApplicationContextRunner().withPropertyValues("sync.mode=local")
         .withConfiguration(
             AutoConfigurations.of(
                 JacksonAutoConfiguration::class.java,

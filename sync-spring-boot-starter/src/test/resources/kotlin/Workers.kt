@@ -24,7 +24,8 @@ class Door {
 fun main(arguments: Array<String>) {
     val (kind, directory, node) = arguments
     val values = listOf(Shop("a", true), Closed("a", false), Gate("a", true), Door().apply { isOpen = true; xCoord = 7 })
-    var runner = ApplicationContextRunner().withConfiguration(AutoConfigurations.of(SyncAutoConfiguration::class.java))
+    var runner = ApplicationContextRunner().withPropertyValues("sync.mode=local")
+        .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration::class.java))
     if (kind == "web") {
         runner = runner.withConfiguration(AutoConfigurations.of(JacksonAutoConfiguration::class.java))
     }

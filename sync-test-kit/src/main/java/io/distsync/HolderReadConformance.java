@@ -15,6 +15,7 @@ import io.distsync.election.RevocationReason;
 import io.distsync.election.SyncElections;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.SyncJobs;
+import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.shard.Shard;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The conformance suite for the local reads of the holder of a lock, a permit, a job's run, a term or a shard. A backend that does not
@@ -182,6 +184,26 @@ public abstract class HolderReadConformance extends RecipeConformance {
     void permit() {
         assertReadsEarlierWrite((node, read) ->
                 closing(SyncSemaphores.using(node)).semaphore(name, 2).runWithPermit(BOUND, permit -> read.run()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("L22: the callback of an asynchronous acquisition reads an earlier write")
+    void callback(boolean isAddedLate) {
+        assertReadsEarlierWrite((node, read) -> {
+            SyncLocks locks = closing(SyncLocks.using(node));
+            LockGrant earlier = locks.tryLock(name, BOUND).orElseThrow();
+            var acquisition = locks.tryLockAsync(name, BOUND);
+            if (isAddedLate) {
+                earlier.close();
+                eventually().until(acquisition::isDone);
+            }
+            var unused = acquisition.thenAccept(grant -> {
+                read.run();
+                grant.orElseThrow().close();
+            });
+            earlier.close();
+        });
     }
 
     @Test

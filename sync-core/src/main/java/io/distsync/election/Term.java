@@ -59,7 +59,7 @@ final class Term implements LeaderTerm, Holders.Granted {
 
     @Override
     public Holders.Section orderReads() {
-        return grant.enter();
+        return grant.enter(entry.ttl(), this::isValid);
     }
 
     @Override

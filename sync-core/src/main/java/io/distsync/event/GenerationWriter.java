@@ -147,6 +147,10 @@ final class GenerationWriter<E> {
             haltAtOtherVersion();
             return false;
         }
+        if (definition.model().isSpoiled(progress.generation())) {
+            halt(progress.asGone(), MemoryReadModel.SHARED_STATE, null);
+            return false;
+        }
         try {
             process(batches.isEmpty() ? readBatch() : batches.pop());
         } catch (EventsGoneException e) {
@@ -160,7 +164,7 @@ final class GenerationWriter<E> {
             verifyCheckpoint(); // A read model that has lost the same commits needs no rebuild.
             halt(progress.asGone(), progress.asGone().problem(), e);
         }
-        return !isAtEnd();
+        return !isAtEnd() || definition.model().isSpoiled(progress.generation());
     }
 
     /** A side effect cannot be rolled back, so each batch of an event handler is one event. */

@@ -1,5 +1,7 @@
 package io.distsync.event;
 
+import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.value.Content;
 import io.distsync.internal.value.Mutability;
@@ -7,12 +9,17 @@ import java.lang.reflect.Constructor;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives each replay its own copy of a decider's initial state. Otherwise an {@code evolve} that works in place would carry the
  * events of one stream into all others. Thread-safe.
  */
 final class InitialStates<S> {
+
+    private static final Logger log = LoggerFactory.getLogger(InitialStates.class);
+    private static final LogLimiter LOG_LIMITER = new LogLimiter();
 
     private final S initial;
     private final Content content;
@@ -30,9 +37,15 @@ final class InitialStates<S> {
                     : topic.copiesOf(initial);
         }
         if (copies == null && !content.isKnown()) {
-            SharedStates.report(
-                    initial,
-                    "it cannot be copied, so all streams start from the same object. Return a new state from evolve");
+            String type = initial.getClass().getName();
+            if (LOG_LIMITER.isFirst(LogEvent.EVENT_STATE_SHARED, type)) {
+                LogEvent.EVENT_STATE_SHARED
+                        .on(log)
+                        .log(
+                                "A mutable state of type {} may be wrong: it cannot be copied, so all streams start from the same object."
+                                        + " Return a new state from evolve",
+                                type);
+            }
         }
     }
 

@@ -1,12 +1,19 @@
 package io.distsync.event;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.UndecodableStateException;
+import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.internal.context.FirstLoad;
+import io.distsync.internal.value.Content;
 import io.distsync.internal.value.Mutability;
 import io.distsync.lease.FencingToken;
+import io.distsync.version.Version;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -24,20 +31,36 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
 
     /* Threads. Only the projection's thread writes the contents. Readers see the state through two volatile fields. */
 
+    static final String SHARED_STATE =
+            "the supplier of the initial state returns an object that events have changed, so they would count"
+                    + " twice; create a new object in each call";
+
     private final Supplier<S> initial;
     private final BiFunction<S, RecordedEvent<E>, S> evolve;
+
+    /** The object that the supplier returns each time, if it is mutable, and its content before the first event. */
+    private final @Nullable Constant constant;
+
     private final Map<Long, Contents> generations = new ConcurrentHashMap<>();
     private volatile Contents active;
-    private volatile @Nullable Replay replay;
+    private volatile @Nullable Replay<E> replay;
     private volatile @Nullable Thread writer;
 
     /** The first replay by the projection of this read model. */
-    private record Replay(FirstLoad load, BooleanSupplier running, BooleanSupplier failed) {}
+    private record Replay<E>(
+            ProjectionDefinition<E> source, FirstLoad load, BooleanSupplier running, BooleanSupplier failed) {}
+
+    private record Constant(Object state, Content content) {}
 
     private final class Contents {
         final long generation;
-        volatile S state = Objects.requireNonNull(initial.get(), "the initial state is null");
+        final Set<Version> failedEvents = new HashSet<>();
+        volatile S state = newState();
         volatile Checkpoint checkpoint = Checkpoint.START;
+        volatile boolean isSpoiled;
+
+        /** Whether a failed event may have changed the state. */
+        boolean isInDoubt;
 
         Contents(long generation) {
             this.generation = generation;
@@ -48,18 +71,26 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         this.initial = Objects.requireNonNull(initial, "initial");
         this.evolve = Objects.requireNonNull(evolve, "evolve");
         this.active = new Contents(0);
-        if (!Mutability.isImmutable(active.state) && active.state == initial.get()) {
-            SharedStates.report(
-                    active.state,
-                    "the supplier returns a constant, so a rebuild starts from its changes. Create a new object");
-        }
+        boolean isConstant = !Mutability.isImmutable(active.state) && active.state == initial.get();
+        this.constant = isConstant ? new Constant(active.state, Content.of(active.state)) : null;
+    }
+
+    private S newState() {
+        return Objects.requireNonNull(initial.get(), "the initial state is null");
+    }
+
+    /** Returns whether a state from the supplier already has the effects of events. */
+    private boolean isUsed(S supplied) {
+        return constant != null
+                && supplied == constant.state()
+                && (constant.content().isKnown() ? !constant.content().matches(supplied) : supplied == active.state);
     }
 
     /**
      * Returns a read model that folds the events into a state.
      *
-     * @param initial creates the state of a new generation
-     * @param evolve returns the state after an event. If it throws, it must leave a mutable state unchanged
+     * @param initial creates a new state in each call
+     * @param evolve returns the state after an event. If it throws, a mutable state is built again from the earlier events
      */
     public static <E, S> MemoryReadModel<E, S> of(Supplier<S> initial, BiFunction<S, RecordedEvent<E>, S> evolve) {
         return new MemoryReadModel<>(initial, evolve);
@@ -72,7 +103,7 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
      * @throws NotAppliedException if the first replay has neither ended nor stopped at a failed event
      */
     public S state() {
-        Replay first = replay;
+        Replay<E> first = replay;
         if (first != null && writer != Thread.currentThread()) {
             try {
                 first.load().awaitWhile(first.running());
@@ -93,15 +124,15 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
      * @throws IllegalStateException if no projection has this read model
      */
     public CompletableFuture<MemoryReadModel<E, S>> whenLoaded() {
-        Replay first = replay;
+        Replay<E> first = replay;
         if (first == null) {
             throw new IllegalStateException("the read model has no projection; pass it to EventStore.projection first");
         }
         return first.load().whenLoaded(this);
     }
 
-    void attach(FirstLoad load, BooleanSupplier running, BooleanSupplier failed) {
-        replay = new Replay(load, running, failed);
+    void attach(ProjectionDefinition<E> source, FirstLoad load, BooleanSupplier running, BooleanSupplier failed) {
+        replay = new Replay<>(source, load, running, failed);
     }
 
     @Override
@@ -133,28 +164,71 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
             Checkpoint to,
             Runnable guard) {
         Contents contents = contents(generation);
+        if (contents.isInDoubt) {
+            restore(contents, guard);
+        }
         for (RecordedEvent<E> event : events) {
             guard.run();
-            contents.state = evolved(contents.state, event);
+            applyTo(contents, event);
             contents.checkpoint = from.at(event.position());
             Objects.requireNonNull(replay).load().advance(1);
         }
         contents.checkpoint = to;
     }
 
-    /** The state can be too large for a copy before each event. */
-    private S evolved(S previous, RecordedEvent<E> event) {
+    /** The state can be too large for a copy before each event. Only a repeated event is worth a comparison. */
+    private void applyTo(Contents contents, RecordedEvent<E> event) {
+        S previous = contents.state;
+        Content before = contents.failedEvents.contains(event.position()) ? Content.of(previous) : null;
         try {
-            return Objects.requireNonNull(evolve.apply(previous, event), "evolve returned null");
-        } catch (RuntimeException e) {
+            contents.state = evolved(previous, event);
+            contents.failedEvents.remove(event.position());
+        } catch (Throwable e) {
             if (!Mutability.isImmutable(previous)) {
-                SharedStates.report(
-                        previous,
-                        "evolve has thrown, and any change that it has made remains. Change the state only after "
-                                + "the last call that can fail, and rebuild the projection");
+                contents.isInDoubt = before == null || !before.matches(previous);
             }
+            contents.failedEvents.add(event.position());
             throw e;
         }
+    }
+
+    private S evolved(S previous, RecordedEvent<E> event) {
+        return Objects.requireNonNull(evolve.apply(previous, event), "evolve returned null");
+    }
+
+    /** Replaces the state with a new one that has the events up to the checkpoint, except for those that have failed. */
+    private void restore(Contents contents, Runnable guard) {
+        S state = newState();
+        contents.isSpoiled = isUsed(state);
+        ProjectionDefinition<E> source = Objects.requireNonNull(replay).source();
+        StoreCursor cursor = new StoreCursor(source.events().map(), Version.ABSENT);
+        Version end = contents.checkpoint.position();
+        while (!contents.isSpoiled && end.isNewerThan(cursor.position()) && !cursor.isAtEnd()) {
+            for (StoredEvent stored : cursor.next(StoreCursor.MAX_PAGE_EVENTS)) {
+                if (!stored.position().isNewerThan(end) && !contents.failedEvents.contains(stored.position())) {
+                    for (RecordedEvent<E> event : decodable(source, stored)) {
+                        guard.run();
+                        state = evolved(state, event);
+                    }
+                }
+            }
+        }
+        contents.state = state;
+        contents.isInDoubt = false;
+    }
+
+    private static <E> List<RecordedEvent<E>> decodable(ProjectionDefinition<E> source, StoredEvent event) {
+        try {
+            return source.events().decode(List.of(event), source.options().filter());
+        } catch (UndecodableStateException skippedOrParked) {
+            return List.of();
+        }
+    }
+
+    @Override
+    boolean isSpoiled(long generation) {
+        Contents contents = generations.get(generation);
+        return contents != null && contents.isSpoiled;
     }
 
     @Override
@@ -168,6 +242,12 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     private Contents contents(long generation) {
-        return generations.computeIfAbsent(generation, Contents::new);
+        return generations.computeIfAbsent(generation, absent -> {
+            Contents created = new Contents(generation);
+            boolean followsEvents = !active.checkpoint.equals(Checkpoint.START);
+            created.isSpoiled =
+                    followsEvents && (isUsed(created.state) || (constant != null && created.state == active.state));
+            return created;
+        });
     }
 }

@@ -29,7 +29,8 @@ record Progress(
     static final int MAX_PARKED = 256;
 
     static final String TRIMMED_REMEDY =
-            "to replay only the retained events, call rebuildAcceptingLoss or send rebuild-accepting-loss";
+            "to replay only the retained events, call rebuildAcceptingLoss or send rebuild-accepting-loss;"
+                    + " a new projection can also use ProjectionOptions.acceptingLoss";
 
     static Progress start(long generation) {
         return new Progress(generation, Version.ABSENT, false, null, List.of(), 0, Version.ABSENT);

@@ -42,7 +42,6 @@ public final class Projection implements EventConsumer {
 
     private final ProjectionDefinition<?> definition;
     private final ProjectionControl control;
-    private final RenameCheck renames;
     private final EventHandler handler = new EventHandler(this);
     private final Deque<Subscription> resources = new ArrayDeque<>();
     private final CompletableFuture<Void> admitted = new CompletableFuture<>();
@@ -52,24 +51,25 @@ public final class Projection implements EventConsumer {
     private volatile boolean started;
     private volatile boolean closed;
 
-    Projection(
-            ProjectionDefinition<?> definition,
-            ProjectionControl control,
-            RenameCheck renames,
-            Subscription registration) {
+    Projection(ProjectionDefinition<?> definition, ProjectionControl control, Subscription registration) {
         this.definition = definition;
         this.control = control;
-        this.renames = renames;
         resources.push(registration);
-        resources.push(renames);
         resources.push(definition.events().topic().timer().schedule(this::warnUnlessStarted, START_TIME)::cancel);
-        if (definition.model() instanceof MemoryReadModel<?, ?> memory) {
-            memory.attach(
-                    control.firstReplay(),
-                    this::isReplaying,
-                    () -> control.current().state() == ProjectionStatus.State.FAILED);
+        attachMemoryModel(definition);
+    }
+
+    private <E> void attachMemoryModel(ProjectionDefinition<E> own) {
+        if (own.model() instanceof MemoryReadModel<E, ?> memory) {
+            memory.attach(own, control.firstReplay(), this::isReplaying, this::hasFailedAtEvent);
             control.firstReplay().delayReadinessWhile(() -> started && !isHalted());
         }
+    }
+
+    private boolean hasFailedAtEvent() {
+        ProjectionRecord record = control.current();
+        return record.state() == ProjectionStatus.State.FAILED
+                && !record.report().active().gone();
     }
 
     private void warnUnlessStarted() {
@@ -136,7 +136,6 @@ public final class Projection implements EventConsumer {
         } else {
             var unused = admitted.thenRun(runner::resume);
         }
-        control.created().thenAccept(record -> renames.start(record, elections.inventory()));
         started = true;
         return this;
     }
@@ -156,7 +155,10 @@ public final class Projection implements EventConsumer {
         Progress rebuild = record.rebuild();
         String conflict = conflictWith(record, runs);
         ProjectionStatus.State state = runs ? record.state() : ProjectionStatus.State.WAITING;
-        String problem = record.problemFor(definition.version());
+        String problem =
+                record.generations().anyMatch(each -> definition.model().isSpoiled(each.generation()))
+                        ? MemoryReadModel.SHARED_STATE
+                        : record.problemFor(definition.version());
         if (problem == null) {
             problem = started || closed ? stallProblem() : NOT_STARTED;
             if (problem != null && state == ProjectionStatus.State.RUNNING) {

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -50,7 +49,6 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private final FirstLoad firstReplay;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
-    private final CompletableFuture<ProjectionRecord> created = new CompletableFuture<>();
     private final AtomicBoolean commandsChanged = new AtomicBoolean();
     private final StallClock activeClock = new StallClock();
     private final StallClock rebuildClock = new StallClock();
@@ -155,17 +153,7 @@ final class ProjectionControl implements MapListener<ProjectionRecord> {
     private void register(SideEffects<?> effects) {
         HandlerStart start = effects.start();
         Version position = start.find(definition.events().positions());
-        ProjectionRecord stored =
-                update(record -> (record.lacksCheckpoint() ? record.startingAt(position, start.epochMillis()) : record)
-                        .withDeclaredIn(effects.declaredIn()));
-        if (new HandlerStart(position, start.epochMillis()).equals(stored.start())) {
-            created.complete(stored);
-        }
-    }
-
-    /** Returns a stage that completes with the record if this node is the first to store the event handler. */
-    CompletionStage<ProjectionRecord> created() {
-        return created;
+        update(record -> record.lacksCheckpoint() ? record.startingAt(position, start.epochMillis()) : record);
     }
 
     void tryRegister(SideEffects<?> effects) {

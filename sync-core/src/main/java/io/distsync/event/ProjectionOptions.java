@@ -14,16 +14,23 @@ public final class ProjectionOptions {
     static final Duration MAX_RETRY_TIME = Duration.ofDays(1);
 
     private static final ProjectionOptions DEFAULTS = new ProjectionOptions(
-            1, FailurePolicy.STOP, Duration.ofSeconds(30), EventFilter.all(), Duration.ofSeconds(30));
+            1, FailurePolicy.STOP, Duration.ofSeconds(30), EventFilter.all(), Duration.ofSeconds(30), false);
 
     private final int version;
     private final FailurePolicy policy;
     private final Duration retryTime;
     private final EventFilter filter;
     private final Duration stallTime;
+    private final boolean acceptsLoss;
 
     private ProjectionOptions(
-            int version, FailurePolicy policy, Duration retryTime, EventFilter filter, Duration stallTime) {
+            int version,
+            FailurePolicy policy,
+            Duration retryTime,
+            EventFilter filter,
+            Duration stallTime,
+            boolean acceptsLoss) {
+        this.acceptsLoss = acceptsLoss;
         this.version = version;
         this.policy = policy;
         this.retryTime = retryTime;
@@ -46,12 +53,13 @@ public final class ProjectionOptions {
      */
     public ProjectionOptions withVersion(int value) {
         return new ProjectionOptions(
-                ArgumentChecks.count("version", value, MAX_VERSION), policy, retryTime, filter, stallTime);
+                ArgumentChecks.count("version", value, MAX_VERSION), policy, retryTime, filter, stallTime, acceptsLoss);
     }
 
     /** Returns a copy with the reaction to an event that has failed for the whole retry time. */
     public ProjectionOptions withFailurePolicy(FailurePolicy value) {
-        return new ProjectionOptions(version, Objects.requireNonNull(value, "policy"), retryTime, filter, stallTime);
+        return new ProjectionOptions(
+                version, Objects.requireNonNull(value, "policy"), retryTime, filter, stallTime, acceptsLoss);
     }
 
     /**
@@ -64,12 +72,13 @@ public final class ProjectionOptions {
         if (Objects.requireNonNull(value, "retryTime").isNegative() || value.compareTo(MAX_RETRY_TIME) > 0) {
             throw new IllegalArgumentException("retryTime must be between 0 and 1 day, but is " + Text.of(value));
         }
-        return new ProjectionOptions(version, policy, value, filter, stallTime);
+        return new ProjectionOptions(version, policy, value, filter, stallTime, acceptsLoss);
     }
 
     /** Returns a copy that applies only some event types. Raise the version when the filter admits further stored events. */
     public ProjectionOptions withFilter(EventFilter value) {
-        return new ProjectionOptions(version, policy, retryTime, Objects.requireNonNull(value, "filter"), stallTime);
+        return new ProjectionOptions(
+                version, policy, retryTime, Objects.requireNonNull(value, "filter"), stallTime, acceptsLoss);
     }
 
     /**
@@ -83,7 +92,19 @@ public final class ProjectionOptions {
                 || value.compareTo(Duration.ofDays(1)) > 0) {
             throw new IllegalArgumentException("stallTime must be between 1 ms and 1 day, but is " + Text.of(value));
         }
-        return new ProjectionOptions(version, policy, retryTime, filter, value);
+        return new ProjectionOptions(version, policy, retryTime, filter, value, acceptsLoss);
+    }
+
+    /**
+     * Returns a copy with which a new read model starts with the oldest retained event, <b>and lacks the effects of trimmed events</b>.
+     * Without it, such a projection fails. A read model that has contents still needs {@link Projection#rebuildAcceptingLoss}.
+     */
+    public ProjectionOptions acceptingLoss() {
+        return new ProjectionOptions(version, policy, retryTime, filter, stallTime, true);
+    }
+
+    boolean acceptsLoss() {
+        return acceptsLoss;
     }
 
     Duration stallTime() {
@@ -119,10 +140,10 @@ public final class ProjectionOptions {
     @Override
     public String toString() {
         return "ProjectionOptions[version=" + version + ", policy=" + policy + ", retryTime=" + retryTime + ", filter="
-                + filter + ", stallTime=" + stallTime + "]";
+                + filter + ", stallTime=" + stallTime + ", acceptsLoss=" + acceptsLoss + "]";
     }
 
     private List<?> settings() {
-        return Arrays.asList(version, policy, retryTime, filter, stallTime);
+        return Arrays.asList(version, policy, retryTime, filter, stallTime, acceptsLoss);
     }
 }

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointMillis for an event handler, a time at which the store had the event at its checkpoint
  * @param start for an event handler, the start that the cluster has accepted
  * @param binding the read model to which the report refers, if it is known
- * @param declaredIn for an event handler, the Java package of its action, which tells the applications of one store apart
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ProjectionRecord(
@@ -28,13 +27,11 @@ record ProjectionRecord(
         @Nullable Upgrade upgrade,
         @Nullable Long checkpointMillis,
         @Nullable HandlerStart start,
-        @Nullable ModelBinding binding,
-        @Nullable String declaredIn) {
+        @Nullable ModelBinding binding) {
 
     static final ProjectionRecord INITIAL = new ProjectionRecord(
             new Commands(false, 1, false, false, 0, 0, List.of()),
             new Report(Version.ABSENT, Progress.start(0), null, 0, null),
-            null,
             null,
             null,
             null,
@@ -165,11 +162,11 @@ record ProjectionRecord(
     }
 
     ProjectionRecord with(Commands next) {
-        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start, binding, declaredIn);
+        return new ProjectionRecord(next, report, version, upgrade, checkpointMillis, start, binding);
     }
 
     ProjectionRecord with(Report next) {
-        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start, binding, declaredIn);
+        return new ProjectionRecord(commands, next, version, upgrade, checkpointMillis, start, binding);
     }
 
     /** Returns the parts whose change makes the owner and the upgrader read the record again. */
@@ -201,22 +198,11 @@ record ProjectionRecord(
         Report first =
                 report.withGenerations(Progress.start(SideEffects.GENERATION).at(position), null);
         return new ProjectionRecord(
-                commands,
-                first,
-                version,
-                upgrade,
-                epochMillis,
-                new HandlerStart(position, epochMillis),
-                binding,
-                declaredIn);
-    }
-
-    ProjectionRecord withDeclaredIn(String value) {
-        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, binding, value);
+                commands, first, version, upgrade, epochMillis, new HandlerStart(position, epochMillis), binding);
     }
 
     ProjectionRecord withCheckpointMillis(long value) {
-        return new ProjectionRecord(commands, report, version, upgrade, value, start, binding, declaredIn);
+        return new ProjectionRecord(commands, report, version, upgrade, value, start, binding);
     }
 
     // --- read models ------------------------------------------------------------------------------------------------
@@ -233,7 +219,7 @@ record ProjectionRecord(
     }
 
     ProjectionRecord with(@Nullable ModelBinding next) {
-        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, next, declaredIn);
+        return new ProjectionRecord(commands, report, version, upgrade, checkpointMillis, start, next);
     }
 
     // --- versions ---------------------------------------------------------------------------------------------------
@@ -245,7 +231,7 @@ record ProjectionRecord(
 
     ProjectionRecord withServing(int value) {
         return new ProjectionRecord(
-                commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start, binding, declaredIn);
+                commands, report, value == 1 ? null : value, upgrade, checkpointMillis, start, binding);
     }
 
     ProjectionRecord withUpgrade(UnaryOperator<Upgrade> change) {
@@ -253,7 +239,7 @@ record ProjectionRecord(
     }
 
     private ProjectionRecord replacingUpgrade(@Nullable Upgrade next) {
-        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start, binding, declaredIn);
+        return new ProjectionRecord(commands, report, version, next, checkpointMillis, start, binding);
     }
 
     private ProjectionRecord withNewUpgrade(int nodeVersion, long active, boolean acceptsLoss) {

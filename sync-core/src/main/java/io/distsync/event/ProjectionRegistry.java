@@ -7,8 +7,8 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.backend.TopicOptions;
 import io.distsync.error.RejectedException;
-import io.distsync.event.internal.append.Futures;
 import io.distsync.event.internal.format.StoredEvent;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.time.Scheduler;
@@ -58,10 +58,7 @@ final class ProjectionRegistry {
             }
         }
         Projection projection = new Projection(
-                definition,
-                new ProjectionControl(definition, records, scheduler),
-                new RenameCheck(definition, records, open::containsKey),
-                () -> open.remove(definition.key()));
+                definition, new ProjectionControl(definition, records, scheduler), () -> open.remove(definition.key()));
         open.put(definition.key(), projection);
         return projection;
     }

@@ -196,7 +196,10 @@ final class Projector<E> implements Runnable {
 
     private GenerationWriter<E> writer(Progress reported, Commands commands) throws SQLException {
         // Commands and events are in different topics, so a trim can overtake the check in Projection.rebuild.
-        boolean needsAllEvents = reported.generation() > report.active().generation() && !commands.acceptsLoss();
+        boolean isRebuild = reported.generation() > report.active().generation();
+        boolean needsAllEvents = !commands.acceptsLoss()
+                && (isRebuild
+                        || !(definition.isHandler() || definition.options().acceptsLoss()));
         return new GenerationWriter<>(
                 tenure,
                 reported,

@@ -57,6 +57,11 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
         return Outages.isOutage(failure);
     }
 
+    /** Returns whether the contents of a generation may be wrong, and cannot be built again. */
+    boolean isSpoiled(long generation) {
+        return false;
+    }
+
     /** Returns a view for writing the generation of an {@link Upgrade}. It has its own fence, so the owner continues. */
     ReadModel<E> forUpgrade() {
         throw new UnsupportedOperationException("only a shared read model has versions");

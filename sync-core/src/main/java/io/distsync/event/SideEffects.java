@@ -25,7 +25,6 @@ final class SideEffects<E> extends ReadModel<E> {
     static final int MAX_UNSTORED_EVENTS = 100;
 
     private final EventHandler.Action<E> action;
-    private final String declaredIn;
     private final HandlerStart start;
     private final TimeSource time;
     private volatile @Nullable FencingToken term;
@@ -33,9 +32,8 @@ final class SideEffects<E> extends ReadModel<E> {
     private volatile long checkpointMillis;
     private volatile @Nullable HandlerStart storedStart;
 
-    private SideEffects(EventHandler.Action<E> action, Object declaration, HandlerStart start, TimeSource time) {
+    private SideEffects(EventHandler.Action<E> action, HandlerStart start, TimeSource time) {
         this.action = action;
-        this.declaredIn = declaration.getClass().getPackageName();
         this.start = start;
         this.time = time;
     }
@@ -44,7 +42,7 @@ final class SideEffects<E> extends ReadModel<E> {
             EventLog<E> events, String name, EventHandler.Action<E> action, HandlerStart start) {
         EventHandler.Action<E> traced =
                 (event, token) -> inTrace(events, name, event, () -> action.handle(event, token));
-        return new SideEffects<>(traced, action, start, events.topic().time());
+        return new SideEffects<>(traced, start, events.topic().time());
     }
 
     static <E> SideEffects<E> async(
@@ -60,7 +58,6 @@ final class SideEffects<E> extends ReadModel<E> {
         };
         return new SideEffects<>(
                 new AwaitedAction<>(traced, options, events.topic().timer()),
-                action,
                 start,
                 events.topic().time());
     }
@@ -76,10 +73,6 @@ final class SideEffects<E> extends ReadModel<E> {
         return model instanceof SideEffects<E> effects && effects.action instanceof AwaitedAction<E> awaited
                 ? awaited
                 : null;
-    }
-
-    String declaredIn() {
-        return declaredIn;
     }
 
     HandlerStart start() {

@@ -12,6 +12,8 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.concurrent.TransactionWatch;
+import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RetryTurn;
@@ -31,9 +33,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The blocking operations on stored jobs. They work on any node, whether or not it has scheduled the job. Thread-safe. */
 final class JobCommands {
+
+    private static final Logger log = LoggerFactory.getLogger(JobCommands.class);
 
     /** Leaves room for the check of the definition. */
     private static final int DELETES_PER_COMMIT = Limits.MAX_MUTATIONS - 1;
@@ -84,8 +91,37 @@ final class JobCommands {
 
     /** Requests a manual run, and returns its due time. */
     Instant trigger(String name, Consumer<Version> guard) {
-        context.mailbox().post(() -> driver.onTrigger(name));
+        return trigger(name, guard, storeTime());
+    }
+
+    /** Checks the name now, and requests the run once the transaction of the caller has committed. */
+    Instant triggerAfterCommit(String name) {
+        requireStored(name);
         long now = storeTime();
+        Runnable request = () -> {
+            try {
+                var unused = trigger(name, ANY_VERSION, now);
+            } catch (RuntimeException e) {
+                logFailedTrigger(name, "its transaction has committed, but the store has not confirmed the request", e);
+            }
+        };
+        TransactionWatch.get()
+                .afterCommit(
+                        List.of(this, name),
+                        request,
+                        () -> logFailedTrigger(name, "the outcome of its transaction is unknown", null));
+        return Instant.ofEpochMilli(now);
+    }
+
+    private static void logFailedTrigger(String name, String reason, @Nullable Throwable cause) {
+        LogEvent.JOBS_TRIGGER_FAILED
+                .on(log)
+                .setCause(cause)
+                .log("A triggered run of job '{}' may not start, because {}", Text.quote(name), reason);
+    }
+
+    private Instant trigger(String name, Consumer<Version> guard, long now) {
+        context.mailbox().post(() -> driver.onTrigger(name));
         StoredJobEntry entry =
                 update(name, guard, stored -> stored.withRequest(now)).value();
         return Instant.ofEpochMilli(Objects.requireNonNull(entry.definition()).requested());
@@ -124,12 +160,16 @@ final class JobCommands {
                 .map(entry -> Objects.requireNonNull(entry.value().record()).toRecord(Slot.ofHistoryKey(entry.key())))
                 .toList();
         if (records.isEmpty()) {
-            await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
-            if (context.map().get(Slot.DEFINITION + name).isEmpty()) {
-                throw new UnknownJobException(name);
-            }
+            requireStored(name);
         }
         return records;
+    }
+
+    private void requireStored(String name) {
+        await(inMailbox(done -> driver.when(() -> !driver.willRegister(name), done)));
+        if (context.map().get(Slot.DEFINITION + name).isEmpty()) {
+            throw new UnknownJobException(name);
+        }
     }
 
     /**

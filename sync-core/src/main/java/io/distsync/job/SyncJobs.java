@@ -7,6 +7,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
@@ -155,11 +156,16 @@ public final class SyncJobs implements AutoCloseable {
      * current one. Requests that no attempt has taken on yet share one run, and a request replaces the waiting retry of an earlier
      * manual run. The run replaces neither a due time nor its retries, but a fixed delay counts from its end.
      *
+     * <p>In a read-write transaction, this method only checks the name. The node stores the request after the commit, and never after a
+     * rollback. It logs {@code sync.jobs.trigger_failed} if that fails.
+     *
      * @return the due time of the run, unless it shares that of a later request
      * @throws UnknownJobException if no node has stored the job
      */
     public Instant trigger(String name) {
-        return commands.trigger(check(name), JobCommands.ANY_VERSION);
+        return TransactionWatch.get().isInTransaction()
+                ? commands.triggerAfterCommit(check(name))
+                : commands.trigger(check(name), JobCommands.ANY_VERSION);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.distsync.lock;
 
 import io.distsync.internal.recipe.queue.HoldHandle;
+import io.distsync.internal.recipe.queue.KeptLocks;
 import io.distsync.lease.Fence;
 import io.distsync.lease.FencedHolder;
 import io.distsync.lease.FencingToken;
@@ -92,8 +93,17 @@ public final class LockGrant implements FencedHolder, AutoCloseable {
     }
 
     /**
+     * Keeps an exclusive lock until the transaction of the calling thread ends, even if the grant is closed earlier. A read-write
+     * transaction rolls back if the lock is known to be lost when it commits. The thread can acquire the lock again once it has closed
+     * the grant, and a maximum hold ends with the grant. This method does nothing without a transaction of the Spring Boot starter.
+     */
+    public void keepForTransaction() {
+        KeptLocks.keep(handle);
+    }
+
+    /**
      * Releases the grant and waits up to five seconds for the store to confirm. Returns immediately if the lock is
-     * handed off to a waiter on this node, or if a reentered grant is still open. This method never throws. A second
+     * handed off to a waiter on this node, or if a reentered grant or a transaction still has the lock. This method never throws. A second
      * call returns the result of the first.
      */
     public Release release() {

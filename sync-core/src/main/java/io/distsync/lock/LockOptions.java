@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** The lease length, maximum hold and mode (exclusive or shared) of a lock. Instances are immutable. */
 public final class LockOptions {
 
-    private static final LockOptions DEFAULTS = new LockOptions(new HoldOptions(Duration.ofSeconds(30), null), false);
+    private static final LockOptions DEFAULTS =
+            new LockOptions(new HoldOptions(Duration.ofSeconds(30), null), false, true);
 
     private final HoldOptions holdOptions;
     private final boolean shared;
+    private final boolean kept;
 
-    private LockOptions(HoldOptions holdOptions, boolean shared) {
+    private LockOptions(HoldOptions holdOptions, boolean shared, boolean kept) {
+        this.kept = kept;
         this.holdOptions = holdOptions;
         this.shared = shared;
     }
@@ -32,7 +35,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if the lease is shorter than 100 ms or longer than a year
      */
     public LockOptions withLease(Duration value) {
-        return new LockOptions(new HoldOptions(value, holdOptions.maximumHold()), shared);
+        return new LockOptions(new HoldOptions(value, holdOptions.maximumHold()), shared, kept);
     }
 
     /**
@@ -42,7 +45,7 @@ public final class LockOptions {
      * @throws IllegalArgumentException if the duration is not positive or is longer than a year
      */
     public LockOptions withMaximumHold(Duration value) {
-        return new LockOptions(new HoldOptions(holdOptions.lease(), value), shared);
+        return new LockOptions(new HoldOptions(holdOptions.lease(), value), shared, kept);
     }
 
     /**
@@ -50,7 +53,19 @@ public final class LockOptions {
      * with an exclusive holder. A shared request does not overtake an earlier exclusive request.
      */
     public LockOptions shared() {
-        return new LockOptions(holdOptions, true);
+        return new LockOptions(holdOptions, true, kept);
+    }
+
+    /**
+     * Returns a copy whose release does not wait for the end of the caller's transaction. Use it for a lock that protects no data of that
+     * transaction.
+     */
+    public LockOptions releasedAtOnce() {
+        return new LockOptions(holdOptions, shared, false);
+    }
+
+    boolean isKept() {
+        return kept && !shared;
     }
 
     boolean isShared() {
@@ -74,10 +89,10 @@ public final class LockOptions {
     @Override
     public String toString() {
         return "LockOptions[lease=" + holdOptions.lease() + ", maximumHold=" + holdOptions.maximumHold() + ", shared="
-                + shared + "]";
+                + shared + ", releasedAtOnce=" + !kept + "]";
     }
 
     private List<?> settings() {
-        return Arrays.asList(holdOptions, shared);
+        return Arrays.asList(holdOptions, shared, kept);
     }
 }

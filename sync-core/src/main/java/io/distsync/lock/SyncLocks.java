@@ -10,6 +10,7 @@ import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.recipe.CallResults;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.queue.Contender;
+import io.distsync.internal.recipe.queue.KeptLocks;
 import io.distsync.internal.recipe.queue.LeaseQueues;
 import io.distsync.internal.recipe.queue.LockRequest;
 import io.distsync.lease.HeldAction;
@@ -58,6 +59,9 @@ public final class SyncLocks implements AutoCloseable {
      */
     static final Duration IDLE = Duration.ofMinutes(1);
 
+    /** Outlasts the default lease of a crashed holder. */
+    private static final Duration MAX_WAIT_WHILE_KEEPING = Duration.ofSeconds(30);
+
     private final LeaseQueues queues;
     private final String owner;
     private final LockOptions defaults;
@@ -86,21 +90,47 @@ public final class SyncLocks implements AutoCloseable {
     /**
      * Acquires the lock, blocking while it is busy.
      *
+     * <p>In a read-write transaction, an exclusive lock {@linkplain LockGrant#keepForTransaction() lasts until that transaction
+     * ends}, unless the options {@linkplain LockOptions#releasedAtOnce() release it at once}.
+     *
      * @param wait how long to wait for other holders, or zero to acquire only a free lock. Even with a shorter wait,
      *     the store has the full {@linkplain SyncService#timeout() timeout} of the service to reply
      * @return the grant, which the caller must close, or empty if the lock was last known to be busy when the wait
      *     ended
      * @throws NotAppliedException if the store was not reached in time or the thread was interrupted. The lock is not
      *     held, and the interrupt flag is preserved
+     * @throws LockNotAcquiredException if the wait is longer than 30 seconds, and has lasted that long while the caller's transaction
+     *     keeps a lock that the caller has released. Two such transactions could otherwise wait for each other
      * @throws io.distsync.error.OutcomeUnknownException if the store did not reply. The lock is not held, but it may
      *     appear busy until the lease expires
      * @throws IllegalArgumentException if the name is empty, or the wait is negative or longer than a year
      */
     public Optional<LockGrant> tryLock(String name, Duration wait, LockOptions options) {
-        return queues.acquire(request(name, wait, options), handle -> {
-            TransactionWatch.get().onLock(name, handle.ended());
-            return new LockGrant(handle);
-        });
+        LeaseQueues.checkWait(wait);
+        boolean isLimited = wait.compareTo(MAX_WAIT_WHILE_KEEPING) > 0
+                && KeptLocks.describeReleased().isPresent();
+        Optional<LockGrant> grant = acquire(name, isLimited ? MAX_WAIT_WHILE_KEEPING : wait, options);
+        if (grant.isEmpty() && isLimited) {
+            throw busy(name, MAX_WAIT_WHILE_KEEPING);
+        }
+        if (options.isKept() && TransactionWatch.get().isInTransaction()) {
+            grant.ifPresent(LockGrant::keepForTransaction);
+        }
+        return grant;
+    }
+
+    private Optional<LockGrant> acquire(String name, Duration wait, LockOptions options) {
+        Objects.requireNonNull(options, "options");
+        KeptLocks.Kept kept = KeptLocks.find(queues, name);
+        return kept == null
+                ? queues.acquire(request(name, wait, options), LockGrant::new)
+                : kept.acquireAgain(wait, options.holdOptions(), options.isShared())
+                        .map(LockGrant::new);
+    }
+
+    /** Returns the options for calls that pass none. */
+    public LockOptions defaults() {
+        return defaults;
     }
 
     /** Calls {@link #tryLockAsync(String, Duration, LockOptions)} with the default options. */
@@ -122,6 +152,7 @@ public final class SyncLocks implements AutoCloseable {
      * checked exception, and {@link #runWithLock} for an action without a result.
      *
      * @return the result of the action. If it is a {@code CompletionStage}, the release follows its completion
+     * @throws IllegalArgumentException if the result is other unfinished work, such as a {@code Mono}
      * @throws LockNotAcquiredException if the lock stayed busy for the whole wait. The action did not run
      * @throws io.distsync.error.SyncException if {@link #tryLock(String, Duration)} fails. The action did not run
      */
@@ -176,7 +207,12 @@ public final class SyncLocks implements AutoCloseable {
     }
 
     private LockNotAcquiredException busy(String name, Duration wait) {
-        return new LockNotAcquiredException(queues.busyMessage(name, wait));
+        return new LockNotAcquiredException(queues.busyMessage(name, wait)
+                + KeptLocks.describeReleased()
+                        .map(kept -> ", while the caller's transaction keeps " + kept
+                                + " until it ends. Acquire locks in the same order everywhere, or pass LockOptions.releasedAtOnce()"
+                                + " for a lock that protects no rows")
+                        .orElse(""));
     }
 
     private LockRequest request(String name, Duration wait, LockOptions options) {

@@ -68,7 +68,7 @@ final class PermitWaiter extends Waiter {
     private void evaluate(MapPage<Contender> page) {
         for (MapEntry<Contender> entry : page.entries()) {
             if (entry.key().equals(SyncSemaphore.CAPACITY)) {
-                capacity = semaphore.onCapacity(entry.value());
+                capacity = semaphore.declareOver(entry.versioned());
                 near = true;
                 proceed(page, QueueRule.forPermits(position(), page, capacity));
                 return;
@@ -138,7 +138,7 @@ final class PermitWaiter extends Waiter {
         }
 
         private boolean isOtherCapacity(MapEntry<Contender> entry) {
-            return entry.key().equals(SyncSemaphore.CAPACITY) && entry.value().permits() != expectedCapacity;
+            return entry.key().equals(SyncSemaphore.CAPACITY) && semaphore.permitsOf(entry.value()) != expectedCapacity;
         }
 
         private void advance() {

@@ -120,7 +120,7 @@ final class QueueView {
             synchronized (QueueView.this) {
                 hasSnapshot = true;
                 queue.clear();
-                capacity = semaphore.initialPermits();
+                capacity = semaphore.declaredPermits();
                 entries.forEach(entry -> set(entry.key(), entry.value()));
             }
             wakeEligible();
@@ -147,7 +147,7 @@ final class QueueView {
 
         private void set(String key, Contender contender) {
             if (key.equals(SyncSemaphore.CAPACITY)) {
-                capacity = contender.permits();
+                capacity = semaphore.permitsOf(contender);
             } else if (key.startsWith(QueueEntry.KEY_PREFIX)) {
                 queue.put(key, contender.permits());
             }

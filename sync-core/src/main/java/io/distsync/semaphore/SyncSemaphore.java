@@ -4,6 +4,7 @@ import io.distsync.MapEntry;
 import io.distsync.MapListener;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
+import io.distsync.Versioned;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Selection.Order;
@@ -19,12 +20,14 @@ import io.distsync.internal.recipe.queue.LockRequest;
 import io.distsync.internal.recipe.queue.QueueEntry;
 import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
+import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,16 +54,20 @@ public final class SyncSemaphore {
      */
     static final String CAPACITY = COMMON_PREFIX;
 
+    private static final Pattern RESIZED = Pattern.compile(" \\(declared \\d+\\)$");
+    private static final Duration DECLARATION_INTERVAL = Duration.ofSeconds(10);
+
     private final LeaseQueues queues;
     private final SyncMap<Contender> map;
     private final String name;
     private final String owner;
-    private final int initialPermits;
+    private final int declaredPermits;
+    private final TimeSource time;
     private final HoldOptions holdOptions;
     private final QueueView view = new QueueView(this);
     private final Disagreements disagreements;
     private volatile int lastCapacity;
-    private volatile int declaredPermits;
+    private volatile @Nullable Long declaredAtNanos;
 
     /** The stored capacity that this node has reported as a disagreement, if any. */
     private volatile @Nullable Contender reported;
@@ -70,17 +77,18 @@ public final class SyncSemaphore {
             SyncMap<Contender> map,
             String name,
             String owner,
-            int initialPermits,
+            int declaredPermits,
+            TimeSource time,
             HoldOptions holdOptions,
             Disagreements disagreements) {
         this.queues = queues;
         this.map = map;
         this.name = name;
         this.owner = owner;
-        this.initialPermits = initialPermits;
+        this.time = time;
         this.holdOptions = holdOptions;
-        this.lastCapacity = initialPermits;
-        this.declaredPermits = initialPermits;
+        this.lastCapacity = declaredPermits;
+        this.declaredPermits = declaredPermits;
         this.disagreements = disagreements;
     }
 
@@ -132,6 +140,7 @@ public final class SyncSemaphore {
      * a checked exception, and {@link #runWithPermit} for an action without a result.
      *
      * @return the result of the action. If it is a {@code CompletionStage}, the release follows its completion
+     * @throws IllegalArgumentException if the result is other unfinished work, such as a {@code Mono}
      * @throws NoPermitException if no permit became available within the wait. The action did not run
      * @throws io.distsync.error.SyncException if {@link #tryAcquire(int, Duration)} fails. The action did not run
      */
@@ -173,7 +182,7 @@ public final class SyncSemaphore {
     }
 
     /**
-     * Sets the total number of permits for the whole cluster and waits for the store to confirm. Holders keep their
+     * Sets the total number of permits for the whole cluster, whatever its nodes declare now or later, and waits for the store to confirm. Holders keep their
      * permits. If they hold more than the new total, requests wait until enough permits are released.
      *
      * @param permits from 0, which blocks all requests, to {@link SyncSemaphores#MAX_PERMITS}
@@ -186,9 +195,9 @@ public final class SyncSemaphore {
         queues.notifyHolders(map.topic().name()); // The inventory can no longer derive the holders from the capacity.
     }
 
-    /** Reads the total number of permits from the store. */
+    /** Returns the total number of permits: that of the last {@link #resize}, which this method reads from the store, or else the declared one. */
     public int permits() {
-        return map.get(CAPACITY).map(entry -> onCapacity(entry.value())).orElse(initialPermits);
+        return map.get(CAPACITY).map(entry -> onCapacity(entry.value())).orElse(declaredPermits);
     }
 
     /**
@@ -219,8 +228,8 @@ public final class SyncSemaphore {
         return view;
     }
 
-    int initialPermits() {
-        return initialPermits;
+    int declaredPermits() {
+        return declaredPermits;
     }
 
     /** Subscribes to the capacity and all queue entries. */
@@ -238,29 +247,30 @@ public final class SyncSemaphore {
         return new Range(COMMON_PREFIX, key, lastCapacity + 1, Order.DESCENDING);
     }
 
-    void declare(int permits) {
-        declaredPermits = permits;
+    /** Returns the number that applies on this node. Only a resize stores 0. */
+    int permitsOf(Contender stored) {
+        return stored.permits() == 0 || RESIZED.matcher(stored.owner()).find() ? stored.permits() : declaredPermits;
     }
 
-    /** Compares the stored capacity with the declared one, and returns its number of permits. */
+    /** Returns the number that applies, and reports a declaration that has changed since a resize. */
     int onCapacity(Contender stored) {
-        lastCapacity = stored.permits();
-        int declared = declaredPermits;
-        if (stored.permits() != declared && !stored.owner().endsWith(resizeNote(declared))) {
+        int permits = permitsOf(stored);
+        lastCapacity = permits;
+        if (permits != declaredPermits && !stored.owner().endsWith(resizeNote(declaredPermits))) {
             if (reported == null) {
                 reported = stored;
                 disagreements.report(
                         Disagreements.Kind.SEMAPHORE,
                         map.topic().name(),
-                        "Semaphore '" + Text.quote(name) + "' is declared with " + declared
-                                + " permits, but grants the stored " + stored.permits() + ". Call resize(" + declared
-                                + "), or declare " + stored.permits());
+                        "Semaphore '" + Text.quote(name) + "' is declared with " + declaredPermits
+                                + " permits, but was resized to " + permits + ". Call resize(" + declaredPermits
+                                + "), or declare " + permits);
             }
         } else if (reported != null && !stored.equals(reported)) {
             reported = null;
             disagreements.resolve(Disagreements.Kind.SEMAPHORE, map.topic().name());
         }
-        return stored.permits();
+        return permits;
     }
 
     /** Ends the owner of a resized capacity. It tells nodes with the same declaration that the difference is intended. */
@@ -268,9 +278,25 @@ public final class SyncSemaphore {
         return " (declared " + declared + ")";
     }
 
-    /** Reads the capacity from the store. If the store has none, this call writes the initial number of permits. */
+    /** Replaces another declaration in the store, which the inventory shows. Nodes that disagree do so only now and then. */
+    int declareOver(Versioned<Contender> stored) {
+        int permits = onCapacity(stored.value());
+        Long last = declaredAtNanos;
+        if (permits != stored.value().permits()
+                && (last == null || time.nanos() - last > DECLARATION_INTERVAL.toNanos())) {
+            declaredAtNanos = time.nanos();
+            var unused = storeDeclaration(stored.version());
+        }
+        return permits;
+    }
+
+    /** Reads the capacity from the store. If the store has none, this call writes the declared number of permits. */
     CompletableFuture<Integer> loadCapacity() {
-        return map.compareAndSetAsync(CAPACITY, Version.ABSENT, new Contender(owner, initialPermits, false))
-                .thenApply(result -> onCapacity(result.current().value()));
+        return storeDeclaration(Version.ABSENT).thenApply(this::declareOver);
+    }
+
+    private CompletableFuture<Versioned<Contender>> storeDeclaration(Version expected) {
+        return map.compareAndSetAsync(CAPACITY, expected, new Contender(owner, declaredPermits, false))
+                .thenApply(result -> result.current());
     }
 }

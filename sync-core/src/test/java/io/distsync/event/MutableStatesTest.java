@@ -1,16 +1,11 @@
 package io.distsync.event;
 
-import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.election.SyncElections;
-import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +15,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests deciders and read models that change their state in place. Events are stored as bytes in every mode. */
 class MutableStatesTest {
@@ -138,28 +132,19 @@ class MutableStatesTest {
     }
 
     @Test
-    void failedEvolveOfAMutableMemoryStateIsReportedOnce() {
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        Logger log = (Logger) LoggerFactory.getLogger(SharedStates.class);
-        logged.start();
-        log.addAppender(logged);
-        try {
-            Version last = aggregates(new Tally(), Tally::add)
-                    .handle("ada", "tea milk")
-                    .aggregate()
-                    .position();
-            MemoryReadModel<Added, Tally> model = MemoryReadModel.of(Tally::new, (tally, event) -> {
-                throw new IllegalStateException("failed at " + tally.add(event.data()).count);
-            });
+    void failedEvolveOfAConstantMemoryStateStopsTheProjection() {
+        aggregates(new Tally(), Tally::add).handle("ada", "tea milk");
+        Tally constant = new Tally();
+        MemoryReadModel<Added, Tally> model = MemoryReadModel.of(() -> constant, (tally, event) -> {
+            throw new IllegalStateException("failed at " + tally.add(event.data()).count);
+        });
 
-            assertThat(store.projection("tally", model, FailurePolicy.SKIP, Duration.ZERO)
-                            .start(elections)
-                            .whenProcessed(last))
-                    .succeedsWithin(BOUND);
+        Projection projection = store.projection("tally", model, FailurePolicy.SKIP, Duration.ZERO)
+                .start(elections);
 
-            assertThat(logged.list).singleElement().asString().contains("Tally", "rebuild");
-        } finally {
-            log.detachAppender(logged);
-        }
+        assertThat(eventually()
+                        .until(projection::status, status -> status.state() == ProjectionStatus.State.FAILED)
+                        .problem())
+                .contains("create a new object");
     }
 }

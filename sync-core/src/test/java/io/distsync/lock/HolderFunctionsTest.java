@@ -1,7 +1,6 @@
 package io.distsync.lock;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
-import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.LoggedEvents;
@@ -15,15 +14,11 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.internal.context.Holder;
-import io.distsync.internal.context.Holders;
-import io.distsync.internal.deployment.NodeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +45,6 @@ class HolderFunctionsTest {
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final RemoteBackend remote = new RemoteBackend(store);
     private final List<Selection> reads = new CopyOnWriteArrayList<>();
-    private final AtomicLong clock = new AtomicLong();
     private volatile Supplier<CompletableFuture<Void>> beforeRead = () -> CompletableFuture.completedFuture(null);
 
     private final SyncBackend backend = new ForwardingSyncBackend(remote) {
@@ -69,13 +63,6 @@ class HolderFunctionsTest {
     private SyncMap<Integer> map;
 
     private void start(boolean confirmsReads) {
-        Holder.Clock manual = new Holder.Clock() {
-            @Override
-            public long nanos() {
-                return clock.get();
-            }
-        };
-        NodeState.of(backend).part(Holders.class, () -> new Holders(manual));
         node = SyncService.builder(backend)
                 .timeout(BOUND)
                 .confirmReads(confirmsReads)
@@ -169,43 +156,14 @@ class HolderFunctionsTest {
     }
 
     @Test
-    @DisplayName(
-            "L23: without a reply, the function starts from the copy, the node warns, and later holders do not wait again")
-    void readThatIsNotAnswered() {
-        start(true);
-        CompletableFuture<Void> outage = new CompletableFuture<>();
-        beforeRead = () -> {
-            clock.addAndGet(Holder.MAX_WAIT.toNanos() - 1);
-            return outage;
-        };
-
-        assertThat(underLock("first", () -> inputs("key"))).containsExactly(1, 2);
-        assertThat(underLock("second", () -> inputs(""))).containsExactly(1, 2);
-
-        assertThat(reads).hasSize(1);
-        eventually()
-                .untilAsserted(() -> assertThat(logged.of(UNCONFIRMED))
-                        .singleElement()
-                        .asString()
-                        .contains("'stock'", "in time"));
-        outage.complete(null);
-        remote.write(TOPIC, List.of("key"), "10");
-        assertThat(underLock("third", () -> inputs("key"))).containsExactly(10);
-    }
-
-    @Test
-    @DisplayName("L23: a read that fails is repeated until the limit")
+    @DisplayName("L23: a function does not start from the copy while its read fails")
     void readThatFails() {
         start(true);
-        beforeRead = () -> {
-            clock.addAndGet(Holder.MAX_WAIT.toNanos() / 4);
-            return CompletableFuture.failedFuture(new BackendUnavailableException("failing over"));
-        };
+        beforeRead = () -> reads.size() > 4
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new BackendUnavailableException("failing over"));
 
-        assertThat(underLock("lock", () -> inputs("key"))).containsExactly(1, 2);
-
-        assertThat(reads).hasSize(4);
-        eventually().until(() -> logged.of(UNCONFIRMED).size() == 1);
+        assertThat(underLock("lock", () -> inputs("key"))).containsExactly(2);
     }
 
     private void displaceRememberedEntries() {

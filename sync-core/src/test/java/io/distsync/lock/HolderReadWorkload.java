@@ -5,6 +5,8 @@ import io.distsync.MapReplica;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.error.NotAppliedException;
+import io.distsync.internal.context.Holders;
 import io.distsync.simulation.SimulatedNode;
 import io.distsync.simulation.Simulation;
 import io.distsync.simulation.Situation;
@@ -69,6 +71,13 @@ public final class HolderReadWorkload implements Workload {
                     if (failure == null) {
                         grant.ifPresent(this::hold);
                     }
+                } catch (NotAppliedException e) {
+                    world.check(
+                            writes <= writesBeforeHealthy,
+                            TOPIC.name(),
+                            node.name,
+                            "L23: a check fails on a healthy store");
+                    var unusedToo = grant.orElseThrow().releaseAsync();
                 } catch (RuntimeException e) {
                     world.check(node.process.isDead(), TOPIC.name(), node.name, "L23: a holder's read throws %s", e);
                 }
@@ -88,7 +97,9 @@ public final class HolderReadWorkload implements Workload {
 
         private void read(LockGrant grant, boolean fromHandle) {
             Version expected = acknowledged;
+            Holders.Section unordered = Holders.of(node.service.backend()).suspend();
             boolean wasBehind = expected.isNewerThan(version(fromHandle));
+            unordered.close();
             long startMillis = world.now();
             grant.handle.bindToCaller(); // A blocking acquisition would stop the virtual time.
 
@@ -109,7 +120,7 @@ public final class HolderReadWorkload implements Workload {
                     world.reach(Situation.INHERITED_CHECK);
                 }
             } else if (isHeld(grant) && !world.store.hasLostCommitsSince(expected)) {
-                world.check(!isHealthy && isReported(), TOPIC.name(), node.name, "L22: the holder misses %s", expected);
+                world.check(false, TOPIC.name(), node.name, "L22: the holder misses %s", expected);
             }
         }
 
@@ -117,14 +128,6 @@ public final class HolderReadWorkload implements Workload {
         private boolean isHeld(LockGrant grant) {
             return grant.isValid()
                     && !world.store.hasLostCommitsSince(grant.token().version());
-        }
-
-        /** The warning is logged once a minute, so its cause must still be present too. */
-        private boolean isReported() {
-            boolean isLoading =
-                    !handle.status().isCurrent() || !replica.status().isCurrent();
-            return (node.link.isCatchingUp() || isLoading)
-                    && world.warnings.stream().anyMatch(warning -> warning.contains("under a lock"));
         }
 
         private Version version(boolean fromHandle) {

@@ -21,6 +21,7 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
@@ -211,7 +212,8 @@ class HolderReadsTest {
     }
 
     @Test
-    @DisplayName("L23: a holder is warned of a cache that receives or sends no invalidations")
+    @DisplayName(
+            "L23: a cache without a feed has no hit for a holder, who is warned of an eviction that it cannot send")
     void degradedCache() {
         try (SyncCaches caches = SyncCaches.using(node)) {
             SyncCache<String, String> cache =
@@ -222,7 +224,7 @@ class HolderReadsTest {
                 cache.evict("outside the lock");
                 assertThat(logged.of(UNCONFIRMED)).isEmpty();
                 locks.runWithLock(LOCK, BOUND, grant -> {
-                    assertThat(cache.getIfPresent("key")).isEqualTo("value");
+                    assertThat(cache.getIfPresent("key")).isNull();
                     cache.evict("key");
                 });
             });
@@ -231,9 +233,7 @@ class HolderReadsTest {
                     .as("the wait for the feed")
                     .hasSeconds(2);
             assertThat(logged.of(UNCONFIRMED))
-                    .satisfiesExactly(
-                            read -> assertThat(read).contains("cache 'names'", "in time"),
-                            write -> assertThat(write).contains("cache 'names'", "could not send"));
+                    .satisfiesExactly(write -> assertThat(write).contains("cache 'names'", "could not send"));
         }
     }
 
@@ -246,7 +246,7 @@ class HolderReadsTest {
     }
 
     @Test
-    void holderIsWarnedOfEachCopyWhoseEntryCannotBeDecoded() {
+    void holderReceivesNoOlderValueOfAnEntryThatCannotBeDecoded() {
         Topic<Integer> second = Topic.of("second", Integer.class);
         MapReplica<Integer> replica = node.map(second).replica();
         remote.write(TOPIC, List.of(""), "{");
@@ -254,12 +254,11 @@ class HolderReadsTest {
 
         locks.runWithLock(LOCK, BOUND, grant -> {
             assertThat(replica.get("other")).isEmpty();
-            assertThat(logged.of(UNCONFIRMED)).isEmpty();
             assertThatThrownBy(() -> replica.get("broken")).isInstanceOf(UndecodableStateException.class);
-            assertThat(handle.get()).isEqualTo(1);
+            assertThatThrownBy(handle::get).isInstanceOf(UndecodableStateException.class);
         });
 
-        assertThat(logged.of(UNCONFIRMED)).hasSize(2).allMatch(line -> line.contains("cannot be decoded"));
+        assertThat(handle.get()).as("without a grant").isEqualTo(1);
     }
 
     @Test
@@ -399,58 +398,73 @@ class HolderReadsTest {
     // --- outages ----------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("L23: an outage costs a holder one wait of two seconds, and later holders none")
+    @DisplayName("L23: a read waits for the store as long as the lease, and then fails")
     void outageIsBounded() {
-        Topic<Integer> second = Topic.of("second", Integer.class).withInitial(() -> 0);
-        DistributedSync<Integer> other = node.sync(second);
-        remote.write(second, List.of(""), "1");
         outage = new CompletableFuture<>();
 
-        locks.runWithLock("first", BOUND, grant -> {
-            assertThat(List.of(handle.get(), other.get(), handle.get())).containsOnly(0);
-            assertThat(CompletableFuture.supplyAsync(this::readUnderLock, task -> new Thread(task).start())
-                            .join())
-                    .isZero();
-
-            outage.complete(null);
-            assertThat(List.of(handle.get(), other.get())).containsOnly(1);
-        });
-
-        assertThat(Duration.ofNanos(waitedNanos.get())).hasSeconds(2);
-        assertThat(logged.of(UNCONFIRMED)).hasSize(2).first().asString().contains("topic 'stock'", "in time");
-    }
-
-    @Test
-    void refusedCheckIsReportedAndRepeated() {
         locks.runWithLock(LOCK, BOUND, grant -> {
-            outage = CompletableFuture.failedFuture(new RejectedException("refused"));
-            assertThat(handle.get()).isZero();
-            outage = CompletableFuture.completedFuture(null);
+            assertThatThrownBy(handle::get)
+                    .isInstanceOfSatisfying(
+                            NotAppliedException.class,
+                            e -> assertThat(e.isTransient()).isTrue())
+                    .hasMessageContaining("topic 'stock'");
+            outage.complete(null);
             assertThat(handle.get()).isEqualTo(1);
         });
 
-        assertThat(logged.of(UNCONFIRMED)).singleElement().asString().contains("refused");
+        assertThat(Duration.ofNanos(waitedNanos.get())).hasSeconds(30);
     }
 
     @Test
-    void interruptedThreadAndEventLoopAreWarnedWithoutAWait() {
+    @DisplayName("L23: a thread that has lost its lock waits briefly, and does not receive the copy")
+    void readAfterALoss() {
+        outage = new CompletableFuture<>();
+
+        locks.runWithLock(LOCK, BOUND, grant -> {
+            grant.limitHold(Duration.ofMillis(1));
+            eventually().until(() -> !grant.isValid());
+            assertThatThrownBy(handle::get).isInstanceOf(NotAppliedException.class);
+        });
+
+        assertThat(Duration.ofNanos(waitedNanos.get())).hasSeconds(2);
+        assertThat(handle.get()).as("after the release").isZero();
+    }
+
+    @Test
+    void refusedCheckIsRepeatedWithPauses() {
+        locks.runWithLock(LOCK, BOUND, grant -> {
+            outage = CompletableFuture.failedFuture(new RejectedException("refused"));
+            assertThatThrownBy(handle::get).isInstanceOf(NotAppliedException.class);
+            assertThat(checks).hasSizeBetween(2, 301);
+            outage = CompletableFuture.completedFuture(null);
+            assertThat(handle.get()).isEqualTo(1);
+        });
+    }
+
+    @Test
+    void interruptedThreadWaitsBriefly() {
         outage = new CompletableFuture<>();
 
         locks.runWithLock(LOCK, BOUND, grant -> {
             Thread.currentThread().interrupt();
-            assertThat(handle.get()).isZero();
+            assertThatThrownBy(handle::get).isInstanceOf(NotAppliedException.class);
             assertThat(Thread.interrupted()).isTrue();
         });
+
+        assertThat(Duration.ofNanos(waitedNanos.get())).hasSeconds(2);
+    }
+
+    @Test
+    void eventLoopIsWarnedWithoutAWait() {
+        outage = new CompletableFuture<>();
+
         assertThat(CompletableFuture.supplyAsync(
                                 this::readUnderLock, task -> new Thread(task, "distsync-redis").start())
                         .join())
                 .isZero();
 
         assertThat(waitedNanos).hasValue(0);
-        assertThat(logged.of(UNCONFIRMED))
-                .satisfiesExactly(
-                        first -> assertThat(first).contains("interrupted"),
-                        second -> assertThat(second).contains("event loop"));
+        assertThat(logged.of(UNCONFIRMED)).singleElement().asString().contains("event loop");
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p><b>Proxies.</b> The annotation applies only to calls through the bean's proxy, not to self-invocation. Startup
  * fails if the proxy cannot intercept the method because it is private, final, static, or missing from the interfaces
- * of a JDK proxy.
+ * of a JDK proxy. It also fails if the bean calls the method itself, unless the caller has the same lock.
  *
  * <p><b>Release.</b> The lock is released when the method returns or throws. If the method returns a {@code
  * CompletionStage} or {@code CompletableFuture}, the lock is released when that stage completes. Cancelling the
@@ -57,7 +57,7 @@ public @interface SyncLocked {
      * The name of the lock. May contain SpEL expressions ({@code #{…}}). An expression can refer to arguments by name
      * ({@code #id}) or position ({@code #p0}, {@code #a0}), to {@code #root} ({@code method}, {@code args}, {@code
      * target}, {@code targetClass}) and to beans ({@code @clock}). The call fails if an expression evaluates to {@code
-     * null}.
+     * null}, to an array, or to an object without {@code toString()}.
      */
     @AliasFor("value")
     String name() default "";

@@ -3,20 +3,17 @@ package io.distsync.event;
 import static io.distsync.event.Accounts.fill;
 import static io.distsync.event.EventHandlerOptions.fromBeginning;
 import static io.distsync.event.EventHandlerOptions.fromNow;
-import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.SyncTracing;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
 import io.distsync.lease.FencingToken;
-import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -354,27 +351,6 @@ abstract class HandlerConformance extends ProjectionTestBase {
         assertThat(operator.store.trim(before)).isEqualTo(1);
         assertThat(operator.store.removeHandler("mail")).isTrue();
         assertThat(operator.store.trim(end)).isEqualTo(1);
-    }
-
-    @Test
-    @DisplayName("V10: a renamed handler that skips events is reported")
-    @Needs(ADMIN)
-    void renamed() {
-        Node old = new Node();
-        assumeTrue(old.service().backend().admin().isPresent(), "the backend does not implement StoreAdmin");
-        try (EventHandler former = start(old, fromNow())) {
-            amountsAt(former, old.book("a", 1));
-        }
-        Version skipped = old.book("a", 2);
-        Node node = new Node();
-
-        node.store.blockingHandler("letters", fromNow(), (event, token) -> {}).start(node.elections);
-
-        eventually()
-                .untilAsserted(() -> assertThat(disagreementsOf(node))
-                        .singleElement()
-                        .asString()
-                        .contains("'letters'", "skipped", skipped.toString(), "removeHandler(\"mail\")"));
     }
 
     @Test

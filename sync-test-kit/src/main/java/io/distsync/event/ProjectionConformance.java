@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.distsync.SyncMap;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
+import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.event.Accounts.Event;
 import io.distsync.event.ProjectionStatus.State;
@@ -18,11 +19,13 @@ import io.distsync.internal.service.RawTopic;
 import io.distsync.lease.FencingToken;
 import io.distsync.version.Version;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -422,5 +425,87 @@ abstract class ProjectionConformance extends ProjectionTestBase {
         running.when(
                 status -> status.state() == State.RUNNING && status.active().number() == 3);
         assertThat(running.sum()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V7: a new projection of a trimmed event store fails until somebody accepts the loss")
+    void newProjectionAfterTrim(Kind kind) {
+        Node node = new Node();
+        node.store.trim(node.book("a", 100));
+        Version end = node.book("a", 10);
+        Running running = start(node, kind, FailurePolicy.STOP);
+
+        assertThat(running.when(status -> status.state() == State.FAILED
+                                || status.active().checkpoint().equals(end))
+                        .problem())
+                .contains("trimmed", "rebuildAcceptingLoss");
+        if (kind == Kind.MEMORY) {
+            assertThatThrownBy(running::sum).isInstanceOf(NotAppliedException.class);
+        }
+
+        running.projection().rebuildAcceptingLoss();
+        assertThat(running.sumAt(end)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("V7: the options of a new projection can accept the loss of trimmed events")
+    void newProjectionAcceptsLoss(Kind kind) {
+        Node node = new Node();
+        node.store.trim(node.book("a", 100));
+        Model model = model(node, kind, Event::amount);
+        ProjectionOptions options = ProjectionOptions.defaults().withVersion(2).acceptingLoss();
+
+        Projection projection =
+                node.store.projection("sum", model.contents(), options).start(node.elections);
+
+        assertThat(new Running(projection, model).sumAt(node.book("a", 10))).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SKIP", "PARK"})
+    @DisplayName("V6: an event that fails after it has changed a state in memory leaves no trace")
+    void mutableStateAfterFailures(FailurePolicy policy) {
+        Node node = new Node();
+        AtomicInteger failures = new AtomicInteger(2);
+        MemoryReadModel<Event, AtomicLong> model = MemoryReadModel.of(AtomicLong::new, (sum, event) -> {
+            long amount = event.data().amount();
+            sum.addAndGet(amount);
+            if ((amount == POISON && !repaired) || (amount == 10 && failures.getAndDecrement() > 0)) {
+                throw new ArithmeticException("poison");
+            }
+            return sum;
+        });
+        node.book("a", 1, POISON, 2);
+        Projection projection =
+                node.store.projection("sum", model, policy, Duration.ZERO).start(node.elections);
+        Running running =
+                new Running(projection, new Model(model, () -> model.state().get()));
+
+        assertThat(running.sumAt(node.book("a", 10))).isEqualTo(13);
+        assertThat(running.sumAt(node.book("a", POISON, 4))).isEqualTo(17);
+    }
+
+    @Test
+    @DisplayName("V6: a rebuild fails if the supplier returns the state of the active generation again")
+    void rebuildOfAConstantState() {
+        Node node = new Node();
+        AtomicLong constant = new AtomicLong();
+        MemoryReadModel<Event, AtomicLong> model = MemoryReadModel.of(() -> constant, (sum, event) -> {
+            sum.addAndGet(event.data().amount());
+            return sum;
+        });
+        Running running =
+                new Running(node.store.projection("sum", model).start(node.elections), new Model(model, constant::get));
+        assertThat(running.sumAt(node.book("a", 1))).isEqualTo(1);
+
+        running.projection().rebuild();
+
+        assertThat(running.when(status -> status.state() == State.FAILED
+                                || status.active().number() > 1)
+                        .problem())
+                .contains("create a new object");
+        assertThat(running.sumAt(node.book("a", 2))).isEqualTo(3);
     }
 }

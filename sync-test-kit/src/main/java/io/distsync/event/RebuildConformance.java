@@ -104,7 +104,7 @@ abstract class RebuildConformance extends ProjectionTestBase {
         Version end = node.book("a", 1);
         node.store.trim(end);
         Running running = start(node, Kind.MAP, FailurePolicy.STOP);
-        running.when(State.RUNNING);
+        running.when(State.FAILED);
 
         running.projection().rebuildAcceptingLoss();
 

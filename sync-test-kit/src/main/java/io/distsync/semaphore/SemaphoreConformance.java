@@ -294,30 +294,12 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P4: two nodes with different initial capacities agree on one capacity")
-    void differentInitialCapacities() {
-        Node[] both = {new Node(nodes), new Node(nodes)};
-        List<CompletableFuture<Optional<Permit>>> all = new ArrayList<>();
-        for (int i = 0; i < 8; i++) {
-            all.add(both[i % 2].semaphore(1 + i % 2 * 3).tryAcquireAsync(Duration.ofMillis(500)));
-        }
-        long held = all.stream()
-                .filter(permit -> {
-                    assertThat(permit).succeedsWithin(BOUND);
-                    permit.join().ifPresent(taken::add);
-                    return permit.join().isPresent();
-                })
-                .count();
-        assertThat(held).isEqualTo(both[0].semaphore(1).permits()).isIn(1L, 4L);
-    }
-
-    @Test
-    @DisplayName("P4: the stored capacity overrides the initial capacity of a node")
+    @DisplayName("P4: no declaration overrides a resize")
     void storeDecides() {
         Node a = new Node(nodes);
         Node b = new Node(nodes);
         Permit first = acquire(a.semaphore(1));
-        eventually().until(() -> a.stored().get(SyncSemaphore.CAPACITY).isPresent());
+        a.semaphore(1).resize(1);
         assertThat(b.semaphore(9).permits()).isEqualTo(1);
         assertThat(tryNow(b.semaphore(9))).isEmpty();
         a.semaphore(1).resize(0);
@@ -531,20 +513,6 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("P4: a declared number that differs from the stored one is reported until a resize")
-    void declaredNumberDiffers() {
-        acquire(new Node(nodes).semaphore(8));
-        Node changed = new Node(nodes);
-
-        acquire(changed.semaphore(2));
-        acquire(changed.semaphore(2));
-        assertThat(changed.disagreements()).singleElement().asString().contains("'x'", "stored 8", "resize(2)");
-
-        changed.semaphore(2).resize(2);
-        assertThat(changed.disagreements()).isEmpty();
-    }
-
-    @Test
     @DisplayName("P4: a resize is no disagreement until the declared number changes")
     void resizeIsIntended() {
         new Node(nodes).semaphore(4).resize(8);
@@ -555,5 +523,30 @@ public abstract class SemaphoreConformance extends RecipeConformance {
 
         acquire(restarted.semaphore(2));
         assertThat(restarted.disagreements()).singleElement().asString().contains("resize(2)");
+    }
+
+    @Test
+    @DisplayName("P4: the declared number applies, whether it is lower or higher than an earlier one")
+    void declaredNumberApplies() {
+        Node earlier = new Node(nodes);
+        Permit first = acquire(earlier.semaphore(8));
+        Node changed = new Node(nodes);
+
+        acquire(changed.semaphore(2));
+        assertThat(tryNow(changed.semaphore(2))).isEmpty();
+        assertThat(changed.semaphore(2).permits()).isEqualTo(2);
+        eventually()
+                .until(() -> earlier.stored()
+                                .get(SyncSemaphore.CAPACITY)
+                                .orElseThrow()
+                                .value()
+                                .permits()
+                        == 2);
+
+        CompletableFuture<Optional<Permit>> waiting = changed.semaphore(2).tryAcquireAsync(WITHIN_LEASE);
+        first.close();
+        granted(waiting);
+        held(tryNow(new Node(nodes).semaphore(3)));
+        assertThat(changed.disagreements()).isEmpty();
     }
 }

@@ -1,7 +1,9 @@
 package io.distsync.internal.concurrent;
 
 import java.util.ServiceLoader;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the calls that a thread makes inside a transaction of its framework, but that do not take part in it. The starter
@@ -32,6 +34,26 @@ public class TransactionWatch {
     /** Records a write of the calling thread that a rollback does not undo, such as one to "topic 'stock'". */
     public void onWrite(String target) {}
 
-    /** Records a lock that the calling thread has acquired. */
-    public void onLock(String name, CompletionStage<?> released) {}
+    /** A resource that a transaction keeps until it ends. */
+    public interface Participant {
+
+        /** Throws to roll a read-write transaction back. */
+        void beforeCommit();
+
+        /** Starts the release. The future does not fail. */
+        CompletableFuture<?> end();
+    }
+
+    /** Adds a participant to the transaction of the calling thread, unless there is none or it has one with this key. */
+    public void enlist(Object key, Supplier<@Nullable Participant> participant) {}
+
+    /**
+     * Runs an action once the read-write transaction of the calling thread has committed, or else now. It replaces an earlier action with
+     * the same key.
+     *
+     * @param onUnknownOutcome runs instead if the transaction may or may not have committed
+     */
+    public void afterCommit(Object key, Runnable action, Runnable onUnknownOutcome) {
+        action.run();
+    }
 }

@@ -4,26 +4,27 @@ import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A thread with open sections of {@link Holders}. Its highest grant stands for all of them. */
 public final class Holder {
 
-    /* Threads. Any thread may close a section. Only the holder's own thread calls the other methods, or a combiner for which it waits. */
+    /* Threads. Any thread may close a section. Only the holder's own thread calls the other methods. */
 
     private static final Logger log = LoggerFactory.getLogger(Holder.class);
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
-    /** Less than the default wait for a lock, so that one stalled holder does not make the next caller fail. */
-    public static final Duration MAX_WAIT = Duration.ofSeconds(2);
+    /** The time that a healthy store has to answer. A cache waits no longer, and neither does a thread whose grant is invalid. */
+    public static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
     /** The time in which holders wait. It is not the clock of the service, which may stand still in a test. */
     public interface Clock {
@@ -44,71 +45,65 @@ public final class Holder {
         }
     }
 
-    private final Clock clock;
-    private final LogLimiter logLimiter;
-    private final AtomicInteger sections = new AtomicInteger();
-    private long grant;
-    private long maxWaitNanos;
+    /** The lease of one section. It is no record, because two sections can have the same lease. */
+    static final class Tenancy {
 
-    /** The check for which the thread has waited in vain since its last grant. */
-    private @Nullable CompletableFuture<?> overdue;
+        private final Duration lease;
+        private final BooleanSupplier isValid;
+
+        Tenancy(Duration lease, BooleanSupplier isValid) {
+            this.lease = lease;
+            this.isValid = isValid;
+        }
+    }
+
+    final Clock clock;
+    private final LogLimiter logLimiter;
+    private final Collection<Tenancy> sections = ConcurrentHashMap.newKeySet(1);
+    private long grant;
+    private long shortWaitNanos;
 
     Holder(Clock clock, LogLimiter logLimiter) {
         this.clock = clock;
         this.logLimiter = logLimiter;
     }
 
-    void open(long number, Duration timeout) {
-        overdue = number > grant ? null : overdue;
+    void open(long number, Duration timeout, Tenancy section) {
         grant = Math.max(grant, number);
-        maxWaitNanos = Math.min(timeout.toNanos(), MAX_WAIT.toNanos());
-        sections.incrementAndGet();
+        shortWaitNanos = Math.min(timeout.toNanos(), SHORT_WAIT.toNanos());
+        sections.add(section);
     }
 
-    void close() {
-        sections.decrementAndGet();
+    /** Returns whether the section was open. */
+    boolean close(Tenancy section) {
+        return sections.remove(section);
     }
 
     boolean hasSections() {
-        return sections.get() > 0;
+        return !sections.isEmpty();
     }
 
     public long grant() {
         return grant;
     }
 
-    /** Returns the start of a read that begins now, for {@link ReadFence#pass}. */
+    /** Returns the start of a read that begins now, for a {@link ReadFence}. */
     public long nanos() {
         return clock.nanos();
     }
 
-    /** Returns whether a read that began at this time may still wait. */
-    public boolean hasTime(long readNanos) {
-        return remainingNanos(readNanos) > 0;
+    boolean isWithinShortWait(long sinceNanos) {
+        return clock.nanos() - sinceNanos < shortWaitNanos;
     }
 
-    /** Returns how long a read that began at this time may still wait. */
-    public long remainingNanos(long readNanos) {
-        return maxWaitNanos - (clock.nanos() - readNanos);
-    }
-
-    /** Returns whether an outage has already cost this thread its wait, so that it waits for no further copy. */
-    boolean isStalled() {
-        return overdue != null && !overdue.isDone();
-    }
-
-    /** Waits for a check until the limit has passed since the given time. Returns whether the check has ended. */
-    boolean await(CompletableFuture<?> check, long sinceNanos) throws InterruptedException {
-        long leftNanos = remainingNanos(sinceNanos);
-        if (leftNanos > 0) {
-            clock.await(check, leftNanos);
-            overdue = check;
-        }
-        return check.isDone();
+    /** Returns whether a grant is still valid, and its lease is longer than the time since the given one. */
+    boolean isWithinLease(long sinceNanos) {
+        long waitedNanos = clock.nanos() - sinceNanos;
+        return sections.stream().anyMatch(each -> waitedNanos < each.lease.toNanos() && each.isValid.getAsBoolean());
     }
 
     /** Warns that a read uses the local copy without a check. */
-    public void reportUnconfirmed(Supplier<String> copy, String reason) {
+    void reportUnconfirmed(Supplier<String> copy, String reason) {
         if (logLimiter.isDue(reason, copy.get(), clock.nanos(), LOG_INTERVAL)) {
             LogEvent.LOCK_READ_UNCONFIRMED
                     .on(log)

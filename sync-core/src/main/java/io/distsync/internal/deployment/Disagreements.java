@@ -26,7 +26,6 @@ public final class Disagreements {
     public enum Kind {
         SEMAPHORE,
         SNAPSHOT,
-        HANDLER,
         JOB,
         CACHE,
         MODE,

@@ -1,7 +1,5 @@
 package io.distsync.internal.read;
 
-import static java.util.Objects.requireNonNull;
-
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Version;
@@ -51,12 +49,19 @@ final class Display<T> {
         /** Fails for one of the {@link #keysWithoutValue}, which must not pass for absent. */
         void requireValue(String key) {
             if (lacksValue(key)) {
-                Throwable error =
-                        requireNonNull(contents.undecodable().get(key)).error();
+                requireNewest(key);
+            }
+        }
+
+        /** Fails if the newest value of the entry cannot be decoded, even if an older one is known. */
+        void requireNewest(String key) {
+            Contents.Failure failure = contents.undecodable().get(key);
+            if (failure != null) {
                 throw new UndecodableStateException(
                         (key.isEmpty() ? "the state" : "the entry '" + Text.printable(key) + "'")
-                                + " has no value that this node can decode: " + error.getMessage(),
-                        error);
+                                + " has no value that this node can decode: "
+                                + failure.error().getMessage(),
+                        failure.error());
             }
         }
 

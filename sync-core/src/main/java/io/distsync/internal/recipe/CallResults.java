@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,15 @@ import org.slf4j.LoggerFactory;
 public final class CallResults {
 
     private static final Logger log = LoggerFactory.getLogger(CallResults.class);
-    private static final Set<String> PUBLISHERS =
-            Set.of("org.reactivestreams.Publisher", Flow.Publisher.class.getName());
+    private static final Set<String> PUBLISHERS = Set.of(
+            Flow.Publisher.class.getName(),
+            "org.reactivestreams.Publisher",
+            "io.reactivex.rxjava3.core.CompletableSource",
+            "io.reactivex.rxjava3.core.MaybeSource",
+            "io.reactivex.rxjava3.core.ObservableSource",
+            "io.reactivex.rxjava3.core.SingleSource",
+            "io.smallrye.mutiny.Uni",
+            "kotlinx.coroutines.flow.Flow");
 
     private static final LogLimiter LOG_LIMITER = new LogLimiter();
 
@@ -37,8 +45,7 @@ public final class CallResults {
             return true;
         }
         if (result != null
-                && IS_ASYNCHRONOUS.get(result.getClass())
-                && !(result instanceof Future<?> future && future.isDone())
+                && isUnfinished(result)
                 && LOG_LIMITER.isFirst(
                         LogEvent.RESULT_NOT_AWAITED, result.getClass().getName())) {
             LogEvent.RESULT_NOT_AWAITED
@@ -54,11 +61,19 @@ public final class CallResults {
     /**
      * Releases a hold when the result of its call is complete. A plain future is replaced by one that also waits for the
      * release, so that its caller finds the hold free. Any other stage must keep its type.
+     *
+     * @throws IllegalArgumentException if the result is unfinished work, but no stage. The caller releases the hold
      */
     @SuppressWarnings("unchecked") // Both futures have the same class and the same value.
     public static <R> R releasingAfter(
             R result, String method, Runnable release, Supplier<CompletableFuture<?>> releaseAsync) {
-        if (!isStage(result, method) || (isPlain(result) && ((Future<?>) result).isDone())) {
+        if (result != null && !(result instanceof CompletionStage) && isUnfinished(result)) {
+            throw new IllegalArgumentException("the function of " + method + " has returned a "
+                    + result.getClass().getName()
+                    + ", whose work would run after the release. Return a CompletionStage,"
+                    + " such as mono.toFuture(), or wait for the work");
+        }
+        if (!(result instanceof CompletionStage) || (isPlain(result) && ((Future<?>) result).isDone())) {
             release.run();
             return result;
         }
@@ -67,6 +82,12 @@ public final class CallResults {
                 .thenCompose(completed -> releaseAsync.get())
                 .thenCompose(ignored -> stage);
         return isPlain(result) ? (R) released : result;
+    }
+
+    /** A scheduled task is meant to run later. */
+    private static boolean isUnfinished(Object result) {
+        return IS_ASYNCHRONOUS.get(result.getClass())
+                && !(result instanceof Future<?> future && (future.isDone() || future instanceof ScheduledFuture));
     }
 
     private static boolean isPlain(Object stage) {

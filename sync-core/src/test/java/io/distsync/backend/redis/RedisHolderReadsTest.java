@@ -23,7 +23,6 @@ import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +72,7 @@ class RedisHolderReadsTest {
 
     @Test
     @FullBuildTest
-    @DisplayName("L23: through a failover that keeps the data, holders lose an update only after a warning")
+    @DisplayName("L23: through a failover that keeps the data, holders lose no update")
     void failover() {
         AtomicInteger row = new AtomicInteger();
         Queue<Integer> fromHandles = new ConcurrentLinkedQueue<>();
@@ -114,11 +113,7 @@ class RedisHolderReadsTest {
             assertThat(nodes).succeedsWithin(BOUND);
         }
 
-        Map.of("topic 'count'", fromHandles, "cache 'rows'", fromCaches)
-                .forEach((copy, results) -> assertThat(results)
-                        .satisfiesAnyOf(
-                                all -> assertThat(all).doesNotHaveDuplicates(),
-                                all -> assertThat(logged.of("sync.lock.read_unconfirmed"))
-                                        .anyMatch(line -> line.contains(copy))));
+        assertThat(fromHandles).doesNotHaveDuplicates();
+        assertThat(fromCaches).doesNotHaveDuplicates();
     }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -211,7 +212,7 @@ class TransactionalJobsTest {
 
         JobRecord record = run(job, run -> {
             insert();
-            jobs.trigger("none");
+            CompletableFuture.runAsync(() -> jobs.trigger("none")).join();
             other.await();
             failAfterCommit();
         });

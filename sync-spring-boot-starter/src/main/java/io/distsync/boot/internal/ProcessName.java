@@ -24,11 +24,6 @@ public final class ProcessName {
                 + ":" + ProcessHandle.current().pid();
     }
 
-    /** Returns whether the name is that of a process of this application. */
-    public static boolean isOfApplication(String name, Environment environment) {
-        return name.startsWith(application(environment) + "@") || name.startsWith(application(environment) + ":");
-    }
-
     /** Returns the name of the host, or an empty string if it is unknown. */
     public static String host(Environment environment) {
         return Stream.of("HOSTNAME", "COMPUTERNAME")

@@ -1,5 +1,6 @@
 package io.distsync.boot.test;
 
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -54,7 +56,7 @@ public final class SyncTestJobs {
     }
 
     /**
-     * Runs one job now, as {@link SyncJobs#trigger} does. The clock does not move, and no other job starts.
+     * Runs one job now, as {@link SyncJobs#trigger} does outside a transaction. The clock does not move, and no other job starts.
      *
      * @return the attempt, or one attempt for each shard
      * @throws IllegalArgumentException if the application has no such job
@@ -67,7 +69,9 @@ public final class SyncTestJobs {
         }
         begin();
         requireStarted();
-        jobs.getObject().trigger(name);
+        SyncJobs target = jobs.getObject();
+        // In the transaction of a test, a request would wait for a commit that never comes.
+        Futures.join(CompletableFuture.supplyAsync(() -> target.trigger(name), task -> new Thread(task).start()));
         await(job -> job.name().equals(name) && attemptsOf(name).size() < Math.max(1, job.shards()));
         results.throwFailures();
         return attemptsOf(name);

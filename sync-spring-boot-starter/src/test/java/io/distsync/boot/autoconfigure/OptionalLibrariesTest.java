@@ -147,6 +147,7 @@ class OptionalLibrariesTest {
     @Test
     void customCodecNeedsNoJackson() {
         new ApplicationContextRunner()
+                .withPropertyValues("sync.mode=local")
                 .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))
                 .withClassLoader(new FilteredClassLoader("tools.jackson"))
                 .withBean("ownCodec", Codec.class, NoCodec::new)

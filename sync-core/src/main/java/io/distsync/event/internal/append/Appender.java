@@ -20,6 +20,7 @@ import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.format.Tail;
 import io.distsync.event.internal.format.Totals;
 import io.distsync.event.internal.read.Receipt;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;

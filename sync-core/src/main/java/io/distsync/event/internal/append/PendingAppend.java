@@ -6,6 +6,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.event.AppendResult;
 import io.distsync.event.internal.format.Tail;
 import io.distsync.internal.concurrent.AdaptiveYield;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.service.RawTopic;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

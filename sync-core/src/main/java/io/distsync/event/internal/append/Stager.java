@@ -22,6 +22,7 @@ import io.distsync.event.internal.format.Tail;
 import io.distsync.event.internal.format.Totals;
 import io.distsync.event.internal.read.Receipt;
 import io.distsync.event.internal.read.StreamReader;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RetryTurn;
 import io.distsync.internal.service.RawTopic;

@@ -31,11 +31,24 @@ final class Acquisition<G> extends CompletableFuture<Optional<G>> {
         return bound(super.get(timeout, unit));
     }
 
+    /** A callback that is added after the completion runs on the thread that adds it. */
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        if (isDone() && !isCompletedExceptionally()) {
+            bindToCaller();
+        }
+        return super.newIncompleteFuture();
+    }
+
     private Optional<G> bound(Optional<G> grant) {
+        bindToCaller();
+        return grant;
+    }
+
+    private void bindToCaller() {
         Hold hold = request.hold();
         if (hold != null) {
             hold.bindToCaller();
         }
-        return grant;
     }
 }

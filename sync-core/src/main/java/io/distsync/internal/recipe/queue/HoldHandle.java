@@ -9,7 +9,6 @@ import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -122,9 +121,8 @@ public final class HoldHandle {
                         remedy);
     }
 
-    /** Returns a stage that completes when the hold is released or lost. */
-    public CompletionStage<Void> ended() {
-        return hold.ended();
+    Hold hold() {
+        return hold;
     }
 
     /** Releases this handle without blocking. The future completes on a callback thread. */

@@ -228,7 +228,7 @@ public final class LockRequest {
             boolean inherits = Objects.requireNonNull(waiter).isExclusive();
             Holders.Grant reads =
                     inherits ? entry().sharedGrant() : queue.runtime().newGrant();
-            Hold granted = Hold.start(queue, entry(), reads, options.maximumHold());
+            Hold granted = Hold.start(queue, entry(), reads, inherits, options.maximumHold());
             stopWaiting();
             state = State.GRANTED;
             hold = granted;

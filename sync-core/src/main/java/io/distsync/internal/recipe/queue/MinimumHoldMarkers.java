@@ -1,6 +1,7 @@
 package io.distsync.internal.recipe.queue;
 
 import io.distsync.CommitOutcome;
+import io.distsync.CommitOutcome.Written;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
@@ -17,11 +18,16 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries that keep locks busy for a minimum time, even after a release or a crash. Each lock has a topic with at
- * most one marker. Only the holder of the lock may read or write its marker. All methods block.
+ * most one marker. Only the holder of the lock may begin or replace its marker. All methods block.
  *
  * <p>The store ends a marker through a {@linkplain LeaseOptions#ttl fixed lease}, so the clocks of the nodes do not
  * matter. But the clock of some stores {@linkplain BackendInfo#CLOCK_PAUSES can stand still}. The marker therefore also
@@ -57,19 +63,73 @@ public final class MinimumHoldMarkers {
      * @return whether no earlier minimum hold was active
      */
     public boolean begin(String lock, Duration period) {
+        if (!period.isZero()) {
+            return marker(lock).begin(period);
+        }
         try (SyncMap<String> map = service.map(topic(lock))) {
-            if (period.isZero()) {
-                return map.get(KEY).map(Versioned::value).map(this::hasEnded).orElse(true);
-            }
-            Version expected = Version.ABSENT;
-            while (write(map, expected, period) instanceof CommitOutcome.Conflict<String> conflict) {
-                Versioned<String> current = conflict.failed().get(0).current();
-                if (current != null && !hasEnded(current.value())) {
-                    return false;
+            return map.get(KEY).map(Versioned::value).map(this::hasEnded).orElse(true);
+        }
+    }
+
+    /** Returns a marker that has not begun. */
+    public Marker marker(String lock) {
+        return new Marker(lock);
+    }
+
+    /** One marker, which its writer can still move after it has lost the lock. One thread at a time may use it. */
+    public final class Marker {
+
+        private final String lock;
+
+        /** The values of the writes since the last reply. They identify this marker if its version is unknown. */
+        private final Set<String> unconfirmed = new HashSet<>();
+
+        private Version version = Version.ABSENT;
+
+        private Marker(String lock) {
+            this.lock = lock;
+        }
+
+        /** Stores the marker, and returns whether no other one was active. */
+        public boolean begin(Duration period) {
+            return write(period, current -> current == null || hasEnded(current.value()));
+        }
+
+        /** Lets the marker end after the period, which may be zero. Returns {@code false} if it has already ended. */
+        public boolean move(Duration period) {
+            return (!version.isAbsent() || period.isZero())
+                    && write(period, current -> current != null && unconfirmed.contains(current.value()));
+        }
+
+        private boolean write(Duration period, Predicate<@Nullable Versioned<String>> mayReplace) {
+            String end = endOf(period);
+            unconfirmed.add(end);
+            try (SyncMap<String> map = service.map(topic(lock))) {
+                for (Version expected = version; ; ) {
+                    Version checked = expected;
+                    CommitOutcome<String> outcome = map.commit(commit -> {
+                        commit.expect(KEY, checked);
+                        if (period.isZero()) {
+                            commit.delete(KEY);
+                        } else {
+                            commit.put(KEY, end, LeaseOptions.ttl(period));
+                        }
+                    });
+                    if (!(outcome instanceof CommitOutcome.Conflict<String> conflict)) {
+                        List<Written<String>> written = ((CommitOutcome.Committed<String>) outcome).written();
+                        version = period.isZero()
+                                ? Version.ABSENT
+                                : written.get(0).versioned().version();
+                        unconfirmed.clear();
+                        return true;
+                    }
+                    Versioned<String> current = conflict.failed().get(0).current();
+                    if (!mayReplace.test(current)) {
+                        return false;
+                    }
+                    expected = current == null ? Version.ABSENT : current.version();
                 }
-                expected = current == null ? Version.ABSENT : current.version();
             }
-            return true;
         }
     }
 
@@ -101,10 +161,6 @@ public final class MinimumHoldMarkers {
     /** Returns the marker in a topic, unless its minimum hold has ended. */
     public Optional<TopicContents.Item<String>> active(TopicContents<String> topic) {
         return topic.get(KEY).filter(marker -> marker.value() == null || !hasEnded(marker.value()));
-    }
-
-    private CommitOutcome<String> write(SyncMap<String> map, Version expected, Duration period) {
-        return map.commit(commit -> commit.expect(KEY, expected).put(KEY, endOf(period), LeaseOptions.ttl(period)));
     }
 
     private String endOf(Duration period) {

@@ -64,7 +64,8 @@ final class BodyTransaction implements MethodInterceptor {
 
     /** Reports once for each job that its work has committed without the finish. */
     void warnUnlessJoined() {
-        if (run instanceof RunState state
+        if (transactions != null
+                && run instanceof RunState state
                 && !state.isJoined()
                 && !state.isSkipped()
                 && logLimiter.isFirst(LogEvent.JOBS_AT_LEAST_ONCE)) {
@@ -72,7 +73,7 @@ final class BodyTransaction implements MethodInterceptor {
                     .on(log)
                     .log(
                             "Job '{}' runs at least once, because its transaction cannot finish the run; a crash after the commit"
-                                    + " repeats the work. Make the work idempotent, or use sync.mode=jdbc and a read-write"
+                                    + " repeats the work. Make the work idempotent, or use a read-write"
                                     + " transaction on the store's database, with a JDBC or JPA transaction manager bean"
                                     + " and a method that returns no asynchronous result",
                             run.job());

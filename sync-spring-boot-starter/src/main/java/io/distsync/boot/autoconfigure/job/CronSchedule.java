@@ -31,7 +31,6 @@ final class CronSchedule {
     private static final int MINUTE = 1;
     private static final int HOUR = 2;
     private static final int DAY_OF_MONTH = 3;
-    private static final int DAY_OF_WEEK = 5;
     private static final int HOURS_PER_DAY = 24;
     private static final int MAX_DAYS_PER_MONTH = 31;
 
@@ -57,13 +56,6 @@ final class CronSchedule {
         return Stream.iterate(midnight, time -> time.plusHours(1))
                 .limit(HOURS_PER_DAY)
                 .allMatch(time -> time.equals(hours.next(time.minusNanos(1))));
-    }
-
-    /** Returns whether days of the week have numbers, beside the question mark that Quartz requires and Spring does not. */
-    boolean hasQuartzWeekdays() {
-        return fields.size() > DAY_OF_WEEK
-                && fields.get(DAY_OF_MONTH).equals("?")
-                && fields.get(DAY_OF_WEEK).matches("(.*[,-])?[1-7].*");
     }
 
     JobSchedule toSchedule() {

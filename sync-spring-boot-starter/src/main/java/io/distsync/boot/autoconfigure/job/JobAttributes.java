@@ -5,7 +5,6 @@ import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.BackendDetails;
-import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobOptions;
 import io.distsync.job.JobSchedule;
@@ -25,8 +24,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.TaskScheduler;
@@ -35,8 +32,6 @@ import org.springframework.util.StringValueResolver;
 
 /** Resolves the attributes of a {@link SyncJob} annotation. Each failure names the method and the attribute. */
 record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver placeholders, Defaults defaults) {
-
-    private static final Logger log = LoggerFactory.getLogger(JobAttributes.class);
 
     /** The attributes that follow live configuration. Under a new name, a job would run twice until all nodes have that name. */
     static final Set<String> LIVE = Set.of(
@@ -144,8 +139,8 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
         return new CronSchedule(expression, ZoneOffset.UTC).toSchedule();
     }
 
-    /** Warns if {@code @Scheduled} would have other due times, because it takes its default zone from the clock of the scheduler. */
-    void warnOfSchedulerZone(Supplier<Optional<TaskScheduler>> scheduler) {
+    /** Fails if {@code @Scheduled} would have other due times, because it takes its default zone from the clock of the scheduler. */
+    void checkSchedulerZone(Supplier<Optional<TaskScheduler>> scheduler) {
         String expression = read("cron", job.cron(), String::strip);
         if (defaults.properties().zone() != null
                 || !read("zone", job.zone(), String::isBlank)
@@ -157,27 +152,13 @@ record JobAttributes(InterceptedMethod method, SyncJob job, StringValueResolver 
                 .map(TaskScheduler::getClock)
                 .map(Clock::getZone)
                 .filter(zone -> !new CronSchedule(expression, defaults.jvmZone()).isSameIn(zone, Instant.now()))
-                .ifPresent(zone -> LogEvent.JOBS_ZONE_DIFFERS
-                        .on(log)
-                        .log(
-                                "The cron expression of {} uses the zone of the JVM, {}, but @Scheduled would use that of the scheduler's clock. Set"
-                                        + " sync.jobs.zone={}, or give the job a zone",
-                                method.place(),
-                                defaults.jvmZone(),
-                                zone));
-    }
-
-    void warnOfQuartzWeekdays() {
-        String expression = read("cron", job.cron(), String::strip);
-        if (CronExpression.isValidExpression(expression)
-                && new CronSchedule(expression, ZoneOffset.UTC).hasQuartzWeekdays()) {
-            LogEvent.JOBS_QUARTZ_WEEKDAYS
-                    .on(log)
-                    .log(
-                            "In the cron expression '{}' of {}, day 1 is Monday, but Quartz counts from Sunday. Use names such as MON",
-                            expression,
-                            method.place());
-        }
+                .ifPresent(zone -> {
+                    throw method.invalid(
+                            "has no zone, so it would use that of the JVM, " + defaults.jvmZone()
+                                    + ", but @Scheduled uses that of the scheduler's clock, " + zone + ".",
+                            "Add zone = \"" + zone + "\" to the annotation, or set sync.jobs.zone=" + zone
+                                    + " on all nodes.");
+                });
     }
 
     /** Also accepts the names of {@link TimeZone}, such as {@code PST}, as {@code @Scheduled} does. */

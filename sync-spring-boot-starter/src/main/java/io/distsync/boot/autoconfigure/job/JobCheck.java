@@ -59,6 +59,8 @@ final class JobCheck implements AnnotationCheck<SyncJob> {
                 && attributes.defaults().properties().enabled()
                 && beans.containsSingleton(candidate.beanName())) {
             JobTarget.check(method, beans);
+            attributes.checkSchedulerZone(
+                    attributes.read("scheduler", job.scheduler(), beans.getBean(JobSchedulers.class)::find));
         }
     }
 

@@ -1,7 +1,9 @@
 package io.distsync.boot.autoconfigure.job;
 
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ final class JobSchedulers implements SchedulingConfigurer, DisposableBean {
     private final ConfigurableListableBeanFactory beans;
     private final CompletableFuture<Optional<TaskScheduler>> configured = new CompletableFuture<>();
     private final Supplier<Optional<TaskScheduler>> standard = SingletonSupplier.of(this::findDefault);
+    private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
     private volatile AutoCloseable own = () -> {};
 
     JobSchedulers(ConfigurableListableBeanFactory beans) {
@@ -48,6 +51,7 @@ final class JobSchedulers implements SchedulingConfigurer, DisposableBean {
     public void configureTasks(ScheduledTaskRegistrar registrar) {
         configured.complete(
                 Optional.ofNullable(registrar.getScheduler()).filter(it -> !(it instanceof TaskSchedulerRouter)));
+        runChecks();
     }
 
     /** Returns the scheduler of a configurer, or else the qualified or default one. Only a started context knows the result. */
@@ -59,9 +63,16 @@ final class JobSchedulers implements SchedulingConfigurer, DisposableBean {
         return () -> ofConfigurer().or(() -> Optional.of(scheduler));
     }
 
-    /** Runs an action as soon as the suppliers of {@link #find} no longer wait. */
-    void whenConfigured(Runnable action) {
-        var unused = configured.thenRun(action);
+    /** Runs a check as soon as the suppliers of {@link #find} no longer wait. Its exception reaches the caller or fails the start. */
+    void whenConfigured(Runnable check) {
+        checks.add(check);
+        runChecks();
+    }
+
+    private void runChecks() {
+        for (Runnable check; configured.isDone() && (check = checks.poll()) != null; ) {
+            check.run();
+        }
     }
 
     private TaskScheduler qualified(String qualifier) {

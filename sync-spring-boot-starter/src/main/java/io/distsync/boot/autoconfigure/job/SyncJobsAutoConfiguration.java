@@ -45,6 +45,7 @@ public final class SyncJobsAutoConfiguration {
             TimeSource time,
             Environment environment,
             ShutdownTimes shutdown,
+            NamespaceCheck namespaceCheck,
             ObjectProvider<JobMetrics> metrics,
             ObjectProvider<JobsCustomizer> customizers) {
         Duration phaseTimeout = Binder.get(environment)
@@ -62,7 +63,19 @@ public final class SyncJobsAutoConfiguration {
             builder.namespace(properties.namespace());
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        return builder.build();
+        SyncJobs jobs = builder.build();
+        if (properties.namespace() == null
+                && properties.enabled()
+                && JobAttributes.Defaults.of(properties, active).clustered()) {
+            namespaceCheck.watch(jobs, active.service(), properties.lease());
+        }
+        return jobs;
+    }
+
+    /** The parameter makes the check close before the service. */
+    @Bean
+    NamespaceCheck syncJobNamespaceCheck(ApplicationContext context, ActiveService active) {
+        return new NamespaceCheck(context);
     }
 
     @Bean

@@ -13,8 +13,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Configuration properties for jobs.
  *
  * @param enabled Whether this node runs jobs. When disabled, it can still trigger, pause and list the jobs of other nodes.
- * @param namespace Name that separates the jobs of applications with the same store and prefix. Defaults to "default". In
- *     another namespace, every job is a new job.
+ * @param namespace Name that separates the jobs of applications with the same store and prefix. Without one, the jobs
+ *     are in the namespace "default", and the start fails while another application schedules one of them. In another namespace, every
+ *     job is a new job.
  * @param zone Time zone of cron expressions that name none. Defaults to the zone of the JVM, which must be UTC outside local
  *     mode.
  * @param concurrency Maximum number of jobs that this node runs at a time. From 1 to 10000.

@@ -1,7 +1,6 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.autoconfigure.method.AnnotatedName;
-import io.distsync.boot.internal.SuspectSettings;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
-import org.springframework.util.ClassUtils;
 
 /** A lock name template with SpEL expressions over the arguments of a method. */
 final class LockName {
@@ -61,15 +59,15 @@ final class LockName {
         for (Expression part : parts) {
             if (part instanceof SpelExpression spel) {
                 checkVariables(spel.getAST(), variables, method);
-                checkMissingHash(template, spel.getAST(), variables, method);
+                checkMissingHash(spel.getAST(), variables);
             }
         }
-        checkLiterals(template, parts, variables, method);
+        checkLiterals(template, parts, variables);
         return new LockName(template, parts);
     }
 
-    /** Warns of a variable outside an expression. It stays text, so that all nodes of a rolling update take the same lock. */
-    private static void checkLiterals(String template, List<Expression> parts, Set<String> variables, Method method) {
+    /** Rejects a variable outside an expression. */
+    private static void checkLiterals(String template, List<Expression> parts, Set<String> variables) {
         StringBuilder meant = new StringBuilder();
         boolean hasVariable = false;
         for (Expression part : parts) {
@@ -88,31 +86,23 @@ final class LockName {
         }
         if (hasVariable) {
             boolean isExpression = parts.size() == 1 && template.matches(".*['+(\\[].*");
-            SuspectSettings.report(
-                    describe(template, method),
-                    "its variable is plain text, so all values share one lock. Write \""
-                            + (isExpression ? "#{" + template + "}" : meant) + "\"");
+            throw new IllegalArgumentException("its variable is plain text, so all values share one lock. Write \""
+                    + (isExpression ? "#{" + template + "}" : meant) + "\"");
         }
     }
 
-    /** Warns of a parameter that is written as a property of the root object. Only a call of the method fails for it. */
-    private static void checkMissingHash(String template, SpelNode node, Set<String> variables, Method method) {
+    /** Rejects a parameter that is written as a property of the root object. */
+    private static void checkMissingHash(SpelNode node, Set<String> variables) {
         if (node instanceof PropertyOrFieldReference property
                 && variables.contains(property.getName())
                 && !ROOT_PROPERTIES.contains(property.getName())) {
-            SuspectSettings.report(
-                    describe(template, method),
-                    "a call fails, because the parameter lacks its prefix. Write #" + property.getName()
-                            + " inside the braces");
+            throw new IllegalArgumentException(
+                    "the parameter lacks its prefix. Write #" + property.getName() + " inside the braces");
         }
         int onRoot = node instanceof CompoundExpression ? 1 : node.getChildCount();
         for (int i = 0; i < onRoot; i++) {
-            checkMissingHash(template, node.getChild(i), variables, method);
+            checkMissingHash(node.getChild(i), variables);
         }
-    }
-
-    private static String describe(String template, Method method) {
-        return "The lock name \"" + template + "\" of " + ClassUtils.getQualifiedMethodName(method);
     }
 
     private static Set<String> variablesOf(Method method) {
@@ -143,7 +133,7 @@ final class LockName {
     /**
      * Returns the lock name for a call.
      *
-     * @throws IllegalArgumentException if an expression evaluates to {@code null}
+     * @throws IllegalArgumentException if an expression evaluates to {@code null}, or to an object without its own text
      */
     String evaluate(EvaluationContext call) {
         StringBuilder name = new StringBuilder();
@@ -153,7 +143,7 @@ final class LockName {
                 throw new IllegalArgumentException("the lock name '" + template + "' uses '"
                         + part.getExpressionString() + "', which is null; the method was not called");
             }
-            name.append(value);
+            name.append(NamePart.textOf(value));
         }
         return name.toString();
     }

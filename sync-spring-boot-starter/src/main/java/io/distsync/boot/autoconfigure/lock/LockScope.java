@@ -11,12 +11,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A locked call or a transaction, in which further calls can reenter a lock. These calls take turns, because a call
+ * A locked call, in which further calls can reenter a lock. These calls take turns, because a call
  * that returns a stage is still running when the next one arrives. A call never waits for a call that encloses it.
  */
 final class LockScope {
 
-    /* Threads. Only the thread of the call or the transaction reenters. Any thread may end a call. */
+    /* Threads. Only the thread of the call reenters. Any thread may end a call. */
 
     private final LockGrant grant;
     private volatile CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);

@@ -7,9 +7,11 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.queue.HoldHandle;
+import io.distsync.internal.recipe.queue.KeptLocks;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.LockNotAcquiredException;
+import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import java.time.Duration;
 import java.util.Objects;
@@ -81,31 +83,30 @@ final class LockedInterceptor implements MethodInterceptor {
         });
     }
 
-    /** Returns the innermost call or transaction of the current thread that holds the lock. */
-    private @Nullable LockScope holder(String name) {
-        LockScope call = grants.call(name);
-        return call != null ? call : grants.transaction(name);
-    }
-
     /** Acquires or reenters the lock. Returns {@code null} if the lock is busy and the call should be skipped. */
     private @Nullable LockGrant acquire(LockedMethod method, String name) {
-        LockScope holder = holder(name);
+        LockScope holder = grants.call(name);
         if (holder != null && !holder.awaitTurn(method.waitFor())) {
             return skipOrFail(
                     method,
                     name,
                     "is still used by an asynchronous call of this thread after " + Text.of(method.waitFor()));
         }
+        LockOptions options = Objects.requireNonNullElseGet(method.lease(), locks::defaults);
         Optional<LockGrant> granted = Optional.ofNullable(holder)
                 .map(LockScope::reenter)
-                .or(() -> method.lease() == null
-                        ? locks.tryLock(name, method.waitFor())
-                        : locks.tryLock(name, method.waitFor(), method.lease()));
+                .or(() -> locks.tryLock(name, method.waitFor(), options.releasedAtOnce()));
         if (granted.isEmpty()) {
-            return skipOrFail(method, name, "was not acquired within " + Text.of(method.waitFor()));
+            return skipOrFail(
+                    method,
+                    name,
+                    "was not acquired within " + Text.of(method.waitFor())
+                            + KeptLocks.describeReleased()
+                                    .map(kept -> ", while the caller's transaction keeps " + kept)
+                                    .orElse(""));
         }
         Duration atLeast = method.atLeastFor();
-        if (atLeast.isZero() || grants.call(name) != null) {
+        if (atLeast.isZero() || holder != null) {
             return granted.get();
         }
         return minimumHold
@@ -126,12 +127,14 @@ final class LockedInterceptor implements MethodInterceptor {
     private @Nullable Object run(MethodInvocation call, LockedMethod method, LockGrant grant) throws Throwable {
         LockScope scope = new LockScope(grant);
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        LockScope holder = holder(grant.name());
-        if (holder == null) {
-            holder = holdForTransaction(call, method, scope);
-        }
+        LockScope holder = grants.call(grant.name());
         if (holder != null) {
             holder.giveTurn(scope, ended);
+        }
+        CompletableFuture<Void> transaction = CallerTransaction.whenEnded(call);
+        if (!transaction.isDone()) {
+            grant.keepForTransaction();
+            lifecycle.awaitAtShutdown(transaction);
         }
         lifecycle.awaitAtShutdown(ended);
         boolean releaseDeferred = false;
@@ -152,21 +155,6 @@ final class LockedInterceptor implements MethodInterceptor {
                 ended.complete(null);
             }
         }
-    }
-
-    /** Holds the lock until the caller's transaction ends. Returns {@code null} if the call joins none. */
-    private @Nullable LockScope holdForTransaction(MethodInvocation call, LockedMethod method, LockScope first) {
-        CompletableFuture<Void> ended = CallerTransaction.whenEnded(call);
-        LockGrant kept = ended.isDone() ? null : first.reenter();
-        if (kept == null) {
-            return null;
-        }
-        rollBackIfLost(kept);
-        LockScope transaction = new LockScope(kept);
-        String running = "the transaction around " + method.method().place();
-        lifecycle.awaitAtShutdown(
-                grants.addTransaction(transaction, ended).thenRun(() -> warnIfLost(kept.release(), kept, running)));
-        return transaction;
     }
 
     /**

@@ -11,16 +11,23 @@ import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.expression.TypeConverter;
+import org.springframework.expression.spel.support.StandardTypeConverter;
 
 /** Caches the attributes of {@link SyncLocked} methods and evaluates their lock names. */
 @RegisterReflection(classes = LockedCall.class, memberCategories = MemberCategory.INVOKE_PUBLIC_METHODS)
 final class LockedMethods {
 
     private final ConfigurableBeanFactory beans;
+    private final TypeConverter converter;
     private final AnnotatedMethods<SyncLocked, LockedMethod> methods;
 
     LockedMethods(ConfigurableBeanFactory beans) {
         this.beans = beans;
+        DefaultConversionService conversions = new DefaultConversionService();
+        conversions.addConverter(Object.class, String.class, NamePart::textOf); // as in 'order:' + #order
+        converter = new StandardTypeConverter(conversions);
         methods = new AnnotatedMethods<>(
                 SyncLocked.class,
                 (described, method, annotation) -> LockedMethod.of(described, method, annotation, this::resolve));
@@ -44,6 +51,7 @@ final class LockedMethods {
         Method specific = AopUtils.getMostSpecificMethod(method, type);
         MethodBasedEvaluationContext call = new MethodBasedEvaluationContext(
                 new LockedCall(specific, arguments, target, type), specific, arguments, LockName.PARAMETER_NAMES);
+        call.setTypeConverter(converter);
         call.setBeanResolver(new BeanFactoryResolver(beans));
         return locked.name().evaluate(call);
     }

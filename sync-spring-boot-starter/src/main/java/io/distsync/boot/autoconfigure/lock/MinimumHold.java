@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.lock;
 
-import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
 import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import io.distsync.lock.LockGrant;
@@ -33,7 +32,6 @@ final class MinimumHold {
             begun = begin(granted.name(), time);
         } finally {
             if (!begun) {
-                CallerTransaction.ignoreLock(granted.name());
                 granted.close();
             }
         }
@@ -58,5 +56,9 @@ final class MinimumHold {
     /** Replaces the minimum hold, starting from the current time. The caller must hold the lock. */
     void renew(String name, Duration time) {
         markers.replace(name, time);
+    }
+
+    MinimumHoldMarkers.Marker marker(String name) {
+        return markers.marker(name);
     }
 }

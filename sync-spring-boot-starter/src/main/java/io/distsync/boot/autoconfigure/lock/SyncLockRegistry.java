@@ -1,10 +1,12 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.lease.Release;
 import io.distsync.lock.LockGrant;
+import io.distsync.lock.LockNotAcquiredException;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import java.lang.ref.WeakReference;
@@ -37,6 +39,9 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
     private static final String PREFIX = "integration:";
 
     private static final Duration MAX_WAIT = Duration.ofDays(365);
+
+    /** The transaction that keeps the lock may wait for a row of the waiter's transaction, and no database sees this deadlock. */
+    private static final Duration MAX_WAIT_IN_TRANSACTION = Duration.ofMinutes(5);
 
     private final SyncLocks locks;
     private final LockLifecycle lifecycle;
@@ -115,7 +120,7 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
     }
 
     private static String name(Object lockKey) {
-        return PREFIX + lockKey.toString(); // toString() rejects a null key.
+        return PREFIX + NamePart.textOf(lockKey);
     }
 
     private static String describe(String name) {
@@ -154,17 +159,27 @@ final class SyncLockRegistry implements RenewableLockRegistry<DistributedLock>, 
 
         @Override
         public void lock() {
-            boolean unused = acquireUninterruptibly(MAX_WAIT, null);
+            require(acquireUninterruptibly(longestWait(), null));
         }
 
         @Override
         public void lock(Duration ttl) {
-            boolean unused = acquireUninterruptibly(MAX_WAIT, ttl);
+            require(acquireUninterruptibly(longestWait(), ttl));
         }
 
         @Override
         public void lockInterruptibly() throws InterruptedException {
-            boolean unused = acquireInterruptibly(MAX_WAIT, null);
+            require(acquireInterruptibly(longestWait(), null));
+        }
+
+        private static Duration longestWait() {
+            return TransactionWatch.get().isInTransaction() ? MAX_WAIT_IN_TRANSACTION : MAX_WAIT;
+        }
+
+        private void require(boolean acquired) {
+            if (!acquired) {
+                throw new LockNotAcquiredException(this + " was not acquired within " + Text.of(longestWait()));
+            }
         }
 
         @Override

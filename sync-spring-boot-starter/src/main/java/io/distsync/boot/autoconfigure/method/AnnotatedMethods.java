@@ -79,15 +79,15 @@ public final class AnnotatedMethods<A extends Annotation, M> {
      */
     void check(Object proxy) {
         Class<?> beanType = BeanMethods.classOf(proxy);
-        Set<Method> annotated = MethodIntrospector.selectMethods(
-                        beanType, (MethodIntrospector.MetadataLookup<A>) this::annotation)
-                .keySet();
-        annotated.forEach(method -> {
+        Map<Method, A> annotated =
+                MethodIntrospector.selectMethods(beanType, (MethodIntrospector.MetadataLookup<A>) this::annotation);
+        annotated.keySet().forEach(method -> {
             InterceptedMethod.of(type, method, beanType).checkIntercepted(method, proxy);
             M unused = of(method, beanType);
         });
-        if (checked.add(beanType)) {
-            SelfInvocations.report(ClassUtils.getUserClass(beanType), type, annotated);
+        if (!annotated.isEmpty() && !checked.contains(beanType)) {
+            SelfInvocations.refuse(ClassUtils.getUserClass(beanType), annotated);
+            checked.add(beanType);
         }
     }
 }

@@ -3,8 +3,9 @@ package io.distsync.boot.internal.method;
 import io.distsync.internal.concurrent.TransactionWatch;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
@@ -39,13 +40,6 @@ public final class CallerTransaction {
         }
     }
 
-    /** Declares that no work has run under a lock, so that it may be released before the commit. */
-    public static void ignoreLock(String name) {
-        if (isWriting()) {
-            WatchedTransaction.current().removeLock(name);
-        }
-    }
-
     private static boolean isWriting() {
         return SUPPORTED && WatchedTransaction.isWriting();
     }
@@ -66,9 +60,18 @@ public final class CallerTransaction {
         }
 
         @Override
-        public void onLock(String name, CompletionStage<?> released) {
+        public void enlist(Object key, Supplier<@Nullable Participant> participant) {
+            if (SUPPORTED && WatchedTransaction.isActive()) {
+                WatchedTransaction.current().enlist(key, participant);
+            }
+        }
+
+        @Override
+        public void afterCommit(Object key, Runnable action, Runnable onUnknownOutcome) {
             if (isWriting()) {
-                WatchedTransaction.current().addLock(name, released);
+                WatchedTransaction.current().addFollowUp(key, action, onUnknownOutcome);
+            } else {
+                action.run();
             }
         }
     }
@@ -79,8 +82,7 @@ public final class CallerTransaction {
         private static final TransactionAttributeSource ATTRIBUTES = new AnnotationTransactionAttributeSource(false);
 
         static boolean isJoinedBy(MethodInvocation call) {
-            if (!TransactionSynchronizationManager.isActualTransactionActive()
-                    || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            if (!WatchedTransaction.isActive()) {
                 return false;
             }
             TransactionAttribute attribute = ATTRIBUTES.getTransactionAttribute(

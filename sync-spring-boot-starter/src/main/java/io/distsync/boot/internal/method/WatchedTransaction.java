@@ -1,42 +1,51 @@
 package io.distsync.boot.internal.method;
 
+import io.distsync.internal.concurrent.TransactionWatch.Participant;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
-import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.CloseAwaiter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The ordinary writes and the locks of one Spring transaction. It reports those that disagree with its outcome. */
+/** The locks that one Spring transaction keeps, the actions that follow its commit, and the writes that its rollback does not undo. */
 final class WatchedTransaction implements TransactionSynchronization {
 
-    /* Threads. Any thread may release a lock. Only the thread of the transaction does anything else. */
+    /* Threads. Only the thread of the transaction calls. */
 
     private static final Logger log = LoggerFactory.getLogger(WatchedTransaction.class);
     private static final LogLimiter LOG_LIMITER = new LogLimiter();
 
     private final @Nullable String method = TransactionSynchronizationManager.getCurrentTransactionName();
     private final List<Runnable> checks = new ArrayList<>();
-    private final Set<String> locks = ConcurrentHashMap.newKeySet();
-    private final IdentityHashMap<Object, Long> writesAtSavepoint = new IdentityHashMap<>(1);
-    private volatile @Nullable String releasedLock;
+    private final Map<Object, Participant> participants = new HashMap<>();
+    private final Map<Object, FollowUp> followUps = new LinkedHashMap<>();
+    private final IdentityHashMap<Object, Savepoint> savepoints = new IdentityHashMap<>(1);
     private String lastWritten = "";
     private long writes;
 
+    private record FollowUp(Runnable action, Runnable onUnknownOutcome) {}
+
+    private record Savepoint(long writes, int followUps) {}
+
     private WatchedTransaction() {}
 
-    static boolean isWriting() {
+    static boolean isActive() {
         return TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.isSynchronizationActive()
-                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+                && TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    static boolean isWriting() {
+        return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     }
 
     static WatchedTransaction current() {
@@ -46,6 +55,7 @@ final class WatchedTransaction implements TransactionSynchronization {
         }
         WatchedTransaction created = new WatchedTransaction();
         TransactionSynchronizationManager.registerSynchronization(created);
+        TransactionSynchronizationManager.registerSynchronization(created.new Ending());
         created.resume();
         return created;
     }
@@ -59,20 +69,14 @@ final class WatchedTransaction implements TransactionSynchronization {
         writes++;
     }
 
-    void addLock(String name, CompletionStage<?> released) {
-        locks.add(name);
-        var unused = released.thenRun(() -> {
-            if (locks.remove(name)) {
-                releasedLock = name;
-            }
-        });
+    void enlist(Object key, Supplier<@Nullable Participant> participant) {
+        participants.computeIfAbsent(key, absent -> participant.get());
     }
 
-    void removeLock(String name) {
-        locks.remove(name);
+    void addFollowUp(Object key, Runnable action, Runnable onUnknownOutcome) {
+        followUps.put(key, new FollowUp(action, onUnknownOutcome));
     }
 
-    /** Runs first, because the application may release its locks in its own {@code afterCommit}. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
@@ -80,7 +84,6 @@ final class WatchedTransaction implements TransactionSynchronization {
 
     @Override
     public void suspend() {
-        locks.clear(); // These locks enclose the inner transaction, which is the right order.
         TransactionSynchronizationManager.unbindResourceIfPossible(WatchedTransaction.class);
     }
 
@@ -91,30 +94,21 @@ final class WatchedTransaction implements TransactionSynchronization {
 
     @Override
     public void savepoint(Object savepoint) {
-        writesAtSavepoint.put(savepoint, writes);
+        savepoints.put(savepoint, new Savepoint(writes, followUps.size()));
     }
 
     @Override
     public void savepointRollback(Object savepoint) {
-        reportWritesAfter(writesAtSavepoint.getOrDefault(savepoint, 0L));
+        Savepoint earlier = savepoints.getOrDefault(savepoint, new Savepoint(0, 0));
+        followUps.keySet().stream().skip(earlier.followUps()).toList().forEach(followUps::remove);
+        reportWritesAfter(earlier.writes());
     }
 
     @Override
     public void beforeCommit(boolean readOnly) {
         checks.forEach(Runnable::run);
-    }
-
-    @Override
-    public void afterCommit() {
-        String lock = releasedLock;
-        if (lock != null && isFirst(LogEvent.LOCK_RELEASED_EARLY, lock)) {
-            LogEvent.LOCK_RELEASED_EARLY
-                    .on(log)
-                    .log(
-                            "Lock '{}' was released before {} committed, so the next holder can read outdated rows. Acquire"
-                                    + " the lock outside the transaction, or use @SyncLocked, which holds it until the commit",
-                            Text.printable(lock),
-                            describe());
+        if (!readOnly) {
+            participants.values().forEach(Participant::beforeCommit);
         }
     }
 
@@ -146,5 +140,27 @@ final class WatchedTransaction implements TransactionSynchronization {
 
     private String describe() {
         return method == null ? "a transaction" : "the transaction of " + method;
+    }
+
+    /** Follows the writes of the caches, which the next holder or run must see, and precedes the listeners of the application. */
+    private final class Ending implements TransactionSynchronization {
+
+        @Override
+        public int getOrder() {
+            return LOWEST_PRECEDENCE - 1;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            if (!participants.isEmpty()) {
+                CloseAwaiter.await(
+                        CloseAwaiter.all(participants.values().stream().map(Participant::end)));
+            }
+            if (status != STATUS_ROLLED_BACK) {
+                followUps
+                        .values()
+                        .forEach(each -> (status == STATUS_COMMITTED ? each.action() : each.onUnknownOutcome()).run());
+            }
+        }
     }
 }

@@ -1,16 +1,17 @@
 package io.distsync.boot.autoconfigure.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.distsync.LoggedEvents;
 import io.distsync.boot.SyncJob;
+import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.job.JobStatus;
 import io.distsync.testsupport.tier.SlowTest;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -23,9 +24,6 @@ class SchedulerZoneTest {
     private static final ZoneId OTHER_ZONE = ZoneOffset.ofTotalSeconds(
             (ZoneId.systemDefault().getRules().getOffset(JobApplications.START).getTotalSeconds() + 9 * 3600)
                     % (12 * 3600));
-
-    @RegisterExtension
-    final LoggedEvents logged = new LoggedEvents();
 
     static class Jobs {
 
@@ -47,22 +45,23 @@ class SchedulerZoneTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void onlyAJobWhoseDueTimesDifferIsReported(boolean enablesScheduling) {
-        assertThat(warnings(OTHER_ZONE, enablesScheduling))
-                .singleElement()
-                .asString()
-                .contains("Jobs.daily()", "sync.jobs.zone=" + OTHER_ZONE);
+    void jobWhoseDueTimesDifferFailsTheStart(boolean enablesScheduling) {
+        assertThatThrownBy(() -> jobsOfStart(OTHER_ZONE, enablesScheduling))
+                .isInstanceOfSatisfying(InvalidSyncMethodException.class, failure -> {
+                    assertThat(failure).hasMessageContaining("Jobs.daily()");
+                    assertThat(failure.action()).contains("sync.jobs.zone=" + OTHER_ZONE);
+                });
     }
 
     @Test
-    void declaredZoneAndTheUsualClockAreSilent() {
-        assertThat(warnings(OTHER_ZONE, true, "sync.jobs.zone=UTC")).isEmpty();
-        assertThat(warnings(ZoneId.systemDefault(), true)).isEmpty();
+    void declaredZoneAndTheUsualClockStart() {
+        assertThat(jobsOfStart(OTHER_ZONE, true, "sync.jobs.zone=UTC")).hasSize(4);
+        assertThat(jobsOfStart(ZoneId.systemDefault(), true)).hasSize(4);
     }
 
-    private List<String> warnings(ZoneId zone, boolean enablesScheduling, String... properties) {
+    private List<JobStatus> jobsOfStart(ZoneId zone, boolean enablesScheduling, String... properties) {
         try (JobApplications applications = new JobApplications()) {
-            applications.start(
+            var started = applications.start(
                     context -> {
                         context.register(enablesScheduling ? Scheduling.class : Object.class, Jobs.class);
                         context.registerBean(ThreadPoolTaskScheduler.class, () -> {
@@ -72,7 +71,7 @@ class SchedulerZoneTest {
                         });
                     },
                     properties);
+            return JobApplications.jobs(started).status();
         }
-        return logged.of("sync.jobs.zone_differs");
     }
 }

@@ -26,7 +26,6 @@ import io.distsync.job.JobRun;
 import io.distsync.job.JobSchedule;
 import io.distsync.job.JobStatus;
 import io.distsync.testsupport.tier.SlowTest;
-import io.distsync.time.Scheduler;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
@@ -35,7 +34,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
@@ -218,27 +216,13 @@ class SyncJobTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void renamedApplicationKeepsItsJobsAndIsWarned(CapturedOutput output) {
+    void renamedApplicationKeepsItsJobs() {
         var before = applications.start(Nightly.class, "spring.application.name=orders");
         trigger(before);
         before.close();
-        var after = applications.start(Nightly.class, "spring.application.name=order");
-        assertThat(outcomes(after)).containsExactly(SUCCEEDED);
-        List<Runnable> timers = new ArrayList<>();
-        Scheduler scheduler = mock(call -> {
-            timers.add(call.getArgument(0));
-            return null;
-        });
-        var unused = new ForeignRuns(jobs(after), after.getEnvironment(), scheduler);
 
-        timers.get(0).run();
-        timers.get(1).run();
-        trigger(after);
-        timers.get(2).run();
-
-        assertThat(output.getAll()).containsOnlyOnce("Job 'job' was last run by 'orders");
-        assertThat(output).doesNotContain("by 'order@", "by 'order:");
+        assertThat(outcomes(applications.start(Nightly.class, "spring.application.name=order")))
+                .containsExactly(SUCCEEDED);
     }
 
     static class Periodic {

@@ -1,9 +1,11 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.SyncService;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
@@ -12,8 +14,11 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.error.NotAppliedException;
 import io.distsync.lease.FencingToken;
 import io.distsync.lock.LockGrant;
+import io.distsync.lock.LockNotAcquiredException;
+import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.tier.SlowTest;
+import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +45,9 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** Tests how locked methods interact with transactions and retries. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -156,7 +161,7 @@ class LocksAndTransactionsTest {
                     .isInstanceOf(NotAppliedException.class);
             assertThat(fixture.transactions().commits).isZero();
         });
-        assertThat(output).containsOnlyOnce("Lock 'x' was lost while the transaction around");
+        assertThat(output).containsOnlyOnce("Lock 'x' was lost while the transaction that kept it");
     }
 
     @Test
@@ -198,37 +203,112 @@ class LocksAndTransactionsTest {
     }
 
     @Test
-    void releaseBeforeTheCommitIsReportedOnce(CapturedOutput output) {
+    @DisplayName("L25: a transaction keeps only the exclusive locks that it has acquired with a blocking call")
+    void locksThatATransactionKeeps() {
         run(fixture -> {
-            fixture.inTransaction(() -> fixture.locks().runWithLock("early:1", Duration.ZERO, grant -> {}));
-            fixture.inTransaction(() -> fixture.locks().runWithLock("early:2", Duration.ZERO, grant -> {}));
+            SyncLocks locks = fixture.locks();
+            fixture.inTransaction(() -> {
+                locks.runWithLock("a", Duration.ZERO, grant -> fixture.ledger().bookInNewTransaction());
+                locks.runWithLock("shared", Duration.ZERO, locks.defaults().shared(), grant -> {});
+                locks.runWithLock("at once", Duration.ZERO, locks.defaults().releasedAtOnce(), grant -> {});
+                locks.tryLockAsync("asynchronous", BOUND).join().orElseThrow().close();
+            });
+            TransactionTemplate reading = new TransactionTemplate(fixture.transactions());
+            reading.setReadOnly(true);
+            reading.executeWithoutResult(status -> {
+                locks.runWithLock("b", Duration.ZERO, grant -> {});
+                fixture.ledger().book();
+            });
+
+            assertThat(fixture.transactions().heldAtEnd).containsExactly("ax", "a", "x");
+            assertThat(fixture.held()).isEmpty();
         });
-        assertThat(output).containsOnlyOnce("was released before").contains("'early:1'", "@SyncLocked");
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
 
     @Test
-    void lockThatEnclosesItsTransactionIsNotReported(CapturedOutput output) {
-        run(fixture -> {
+    @DisplayName("L25: a kept lock is busy for its thread only while a grant is open")
+    void threadAcquiresAKeptLockAgain() {
+        run(fixture -> fixture.inTransaction(() -> {
             SyncLocks locks = fixture.locks();
-            locks.runWithLock("outside", Duration.ZERO, grant -> fixture.inTransaction(() -> {}));
-            fixture.inTransaction(() -> {
-                locks.runWithLock(
-                        "around", Duration.ZERO, grant -> fixture.ledger().bookInNewTransaction());
-                fixture.ledger().book();
-                LockGrant kept = locks.tryLock("kept", Duration.ZERO).orElseThrow();
-                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                    @Override
-                    public void afterCommit() {
-                        kept.close();
-                        locks.runWithLock("after", Duration.ZERO, grant -> {});
-                    }
-                });
+            CompletableFuture<String> work = new CompletableFuture<>();
+            var unused = locks.withLock("x", Duration.ZERO, grant -> work);
+            assertThat(locks.tryLock("x", Duration.ZERO)).isEmpty();
+            work.completeAsync(() -> "done");
+
+            locks.runWithLock("x", BOUND, grant -> assertThat(work).isDone());
+            fixture.ledger().book();
+            LockOptions shared = locks.defaults().shared();
+            locks.runWithLock("x", Duration.ZERO, shared, reader -> {
+                locks.runWithLock("x", Duration.ZERO, shared, second -> {});
+                assertThat(locks.tryLock("x", Duration.ZERO)).isEmpty();
             });
-            fixture.inTransaction(fixture.ledger()::report);
-            fixture.inTransaction(fixture.ledger()::report);
+            assertThat(fixture.held()).isEqualTo("x");
+        }));
+    }
+
+    @Test
+    @DisplayName("L26: a maximum hold ends at the release, and a long wait beside a kept lock ends after 30 seconds")
+    void timeLimitsOfATransaction() {
+        VirtualTime time = new VirtualTime();
+        run(fixture -> {
+            try (SyncService service = SyncService.local();
+                    SyncLocks locks = SyncLocks.builder(service)
+                            .time(time)
+                            .scheduler(time)
+                            .build();
+                    LockGrant busy = locks.tryLock("busy", Duration.ZERO).orElseThrow()) {
+                LockOptions limited = locks.defaults().withMaximumHold(Duration.ofSeconds(1));
+                var transaction = CompletableFuture.runAsync(() -> fixture.inTransaction(() -> {
+                    locks.runWithLock("kept", Duration.ZERO, limited, grant -> {});
+                    assertThatThrownBy(() -> locks.tryLock(busy.name(), Duration.ofDays(1)))
+                            .isInstanceOf(LockNotAcquiredException.class)
+                            .hasMessageContainingAll("'busy'", "30 s", "keeps 'kept'");
+                }));
+                eventually().until(() -> locks.status().stream().anyMatch(status -> status.waiting() > 0));
+
+                eventually().until(() -> {
+                    time.advance(Duration.ofSeconds(1));
+                    return transaction.isDone();
+                });
+
+                transaction.join();
+                assertThat(fixture.transactions().commits).isOne();
+            }
         });
-        assertThat(output).doesNotContain("was released before");
-        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    @Test
+    void refusedMinimumHoldReleasesAtOnce() {
+        run(fixture -> {
+            fixture.ledger().report();
+            fixture.inTransaction(() -> assertThat(fixture.ledger().report()).isNull());
+            assertThat(fixture.transactions().heldAtEnd).containsExactly("");
+        });
+    }
+
+    @Test
+    void rollbackReleasesTenThousandLocks() {
+        run(fixture -> {
+            new TransactionTemplate(fixture.transactions()).executeWithoutResult(status -> {
+                for (int i = 0; i < 10_000; i++) {
+                    fixture.locks().runWithLock("n" + i, Duration.ZERO, grant -> {});
+                }
+                assertThat(fixture.locks().status()).hasSize(10_000);
+                status.setRollbackOnly();
+            });
+            assertThat(fixture.held()).isEmpty();
+        });
+    }
+
+    @Test
+    void workThatWouldFollowTheReleaseIsRefused() {
+        run(fixture -> {
+            assertThatThrownBy(() -> fixture.locks().withLock("x", Duration.ZERO, grant -> Mono.just(1)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("toFuture");
+            assertThat(fixture.held()).isEmpty();
+        });
     }
 
     @Test

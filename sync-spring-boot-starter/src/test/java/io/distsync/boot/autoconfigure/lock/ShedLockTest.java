@@ -15,6 +15,9 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
+import io.distsync.job.JobSchedule;
+import io.distsync.job.SyncJobs;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.tier.SlowTest;
@@ -92,24 +95,42 @@ class ShedLockTest {
     }
 
     @Test
-    void lossIsReportedWhileTheTaskStillRuns() {
+    void taskKeepsItsLockWithoutItsLeaseAndCanExtendIt() {
         try (LocalSyncBackend store = LocalSyncBackend.create()) {
             SyncBackend connection = mock(SyncBackend.class, delegatesTo(store));
             doReturn(new CompletableFuture<>()).when(connection).keepAlive(any());
             contexts.withBean(SyncBackend.class, () -> connection, definition -> definition.setDestroyMethodName(""))
-                    .withPropertyValues("sync.lock.lease=1s")
+                    .withPropertyValues("sync.lock.lease=200ms")
                     .run(context -> {
                         SimpleLock lock = lock(provider(context)).orElseThrow();
+                        context.getBean(SyncLocks.class).runWithLock("shedlock:job", BOUND, leaseHasExpired -> {});
+                        assertThat(lock(provider(context))).isEmpty();
 
-                        eventually().until(() -> !logged.of(LOST).isEmpty());
-                        lock.unlock();
+                        lock.extend(MINUTES, Duration.ZERO).orElseThrow().unlock();
 
-                        assertThat(logged.of(LOST))
-                                .singleElement()
-                                .asString()
-                                .contains("shedlock:job", "lockAtMostFor", "sync.lock.lease");
+                        assertThat(logged.of(LOST)).noneMatch(line -> line.contains("its task"));
+                        lock(provider(context)).orElseThrow().unlock();
                     });
         }
+    }
+
+    @Test
+    void lockInTheRunOfAJobEndsWithItsLease() {
+        contexts.run(context -> {
+            try (SyncJobs jobs = SyncJobs.using(context.getBean(SyncService.class))) {
+                CompletableFuture<Boolean> hasMarker = new CompletableFuture<>();
+                jobs.schedule("job", JobSchedule.fixedDelay(MINUTES), run -> {
+                    SimpleLock lock = lock(provider(context)).orElseThrow();
+                    hasMarker.complete(context.getBean(SyncService.class)
+                            .map(MinimumHoldMarkers.topic("shedlock:job"))
+                            .get(MinimumHoldMarkers.KEY)
+                            .isPresent());
+                    lock.unlock();
+                });
+
+                assertThat(hasMarker).succeedsWithin(BOUND).isEqualTo(false);
+            }
+        });
     }
 
     @Test

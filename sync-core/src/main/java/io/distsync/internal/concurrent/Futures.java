@@ -1,4 +1,4 @@
-package io.distsync.event.internal.append;
+package io.distsync.internal.concurrent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
