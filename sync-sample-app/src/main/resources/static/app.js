@@ -602,12 +602,13 @@ async function read(path) {
 }
 
 async function identifyNode() {
-  const state = await read('api/state');
-  if (state) {
-    if (state.status !== 'CURRENT') {
-      model.view ??= state; // the stream sends no state before the node has reached its store
+  const source = await read('api/state/source');
+  if (source) {
+    if (source.status !== 'CURRENT') {
+      // The stream sends no state before the node has reached its store.
+      model.view ??= { ...source, value: { counter: 0, note: '' }, present: false, version: 0, epoch: 0 };
     }
-    updateSource({ node: state.node, mode: state.mode });
+    updateSource({ node: source.node, mode: source.mode });
   }
 }
 

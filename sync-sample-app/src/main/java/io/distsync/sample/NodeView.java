@@ -38,4 +38,11 @@ final class NodeView {
                 node,
                 mode);
     }
+
+    /** Describes this node, also while it has not loaded the state. */
+    Source source() {
+        return new Source(node, mode, state.status().state().name());
+    }
+
+    record Source(String node, String mode, String status) {}
 }

@@ -41,6 +41,11 @@ final class StateController {
         return view.latest();
     }
 
+    @GetMapping("/state/source")
+    NodeView.Source source() {
+        return view.source();
+    }
+
     @GetMapping("/changes")
     List<ChangeLog.Entry> changes() {
         return changes.newestFirst();

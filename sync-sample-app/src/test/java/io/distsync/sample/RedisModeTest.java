@@ -52,14 +52,13 @@ class RedisModeTest {
     }
 
     @Test
-    void nodeStartsDegradedWithoutRedis() {
+    void nodeStartsWithoutRedisAndShowsNoState() {
         try (RedisServer redis = RedisServer.start(Durability.NONE)) {
             redis.kill();
             try (ConfigurableApplicationContext context = start(redis, "alone")) {
-                awaitHealth(context, "DEGRADED");
-                Response state = apiOf(context).get("/api/state");
-                assertThat(state.status()).isEqualTo(200);
-                assertThat(state.json().at("/status").asString()).isEqualTo("RESYNCING");
+                assertThat(apiOf(context).get("/api/state").status()).isEqualTo(503);
+                Response source = apiOf(context).get("/api/state/source");
+                assertThat(source.json().at("/status").asString()).isEqualTo("RESYNCING");
                 redis.start();
                 awaitHealth(context, "UP");
                 assertThat(apiOf(context).post("/api/state/increment").counter())

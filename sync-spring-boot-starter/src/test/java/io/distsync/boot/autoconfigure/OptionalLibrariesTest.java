@@ -48,7 +48,7 @@ class OptionalLibrariesTest {
 
     /** Always excluded, because these jars only slow down startup. */
     private static final List<String> WEB =
-            List.of("tomcat-", "spring-web", "spring-boot-tomcat", "spring-boot-webmvc");
+            List.of("tomcat-", "spring-web", "spring-boot-tomcat", "spring-boot-webmvc", "spring-cloud-loadbalancer");
 
     @Test
     void allBeansExistWithAllLibraries() {
