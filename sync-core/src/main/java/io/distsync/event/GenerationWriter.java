@@ -147,8 +147,9 @@ final class GenerationWriter<E> {
             haltAtOtherVersion();
             return false;
         }
-        if (definition.model().isSpoiled(progress.generation())) {
-            halt(progress.asGone(), MemoryReadModel.SHARED_STATE, null);
+        Optional<String> damage = definition.model().damage(progress.generation());
+        if (damage.isPresent()) {
+            halt(progress.asGone(), damage.get(), null);
             return false;
         }
         try {
@@ -164,7 +165,7 @@ final class GenerationWriter<E> {
             verifyCheckpoint(); // A read model that has lost the same commits needs no rebuild.
             halt(progress.asGone(), progress.asGone().problem(), e);
         }
-        return !isAtEnd() || definition.model().isSpoiled(progress.generation());
+        return !isAtEnd() || definition.model().damage(progress.generation()).isPresent();
     }
 
     /** A side effect cannot be rolled back, so each batch of an event handler is one event. */

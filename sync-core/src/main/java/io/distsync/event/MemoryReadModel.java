@@ -13,11 +13,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,7 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
 
     /* Threads. Only the projection's thread writes the contents. Readers see the state through two volatile fields. */
 
-    static final String SHARED_STATE =
+    private static final String SHARED_STATE =
             "the supplier of the initial state returns an object that events have changed, so they would count"
                     + " twice; create a new object in each call";
 
@@ -55,9 +58,14 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     private final class Contents {
         final long generation;
         final Set<Version> failedEvents = new HashSet<>();
+
+        /** The events that have failed in a trial. */
+        final Set<Version> suspects = new HashSet<>();
+
         volatile S state = newState();
         volatile Checkpoint checkpoint = Checkpoint.START;
-        volatile boolean isSpoiled;
+        volatile @Nullable String damage;
+        int restores;
 
         /** Whether a failed event may have changed the state. */
         boolean isInDoubt;
@@ -167,6 +175,9 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         if (contents.isInDoubt) {
             restore(contents, guard);
         }
+        if (contents.damage != null) {
+            return;
+        }
         for (RecordedEvent<E> event : events) {
             guard.run();
             applyTo(contents, event);
@@ -176,10 +187,13 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         contents.checkpoint = to;
     }
 
-    /** The state can be too large for a copy before each event. Only a repeated event is worth a comparison. */
+    /** The state can be too large for a copy before each event. Only an event that has failed is worth a comparison. */
     private void applyTo(Contents contents, RecordedEvent<E> event) {
         S previous = contents.state;
-        Content before = contents.failedEvents.contains(event.position()) ? Content.of(previous) : null;
+        Content before =
+                contents.failedEvents.contains(event.position()) || contents.suspects.contains(event.position())
+                        ? Content.of(previous)
+                        : null;
         try {
             contents.state = evolved(previous, event);
             contents.failedEvents.remove(event.position());
@@ -198,23 +212,51 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
 
     /** Replaces the state with a new one that has the events up to the checkpoint, except for those that have failed. */
     private void restore(Contents contents, Runnable guard) {
+        if (isUsed(newState())) {
+            contents.damage = SHARED_STATE;
+        } else if (++contents.restores == 2 && constant == null) {
+            // Without this trial, each further event that fails would cost a replay.
+            fold(position -> true, Set.of(), guard, (event, failure) -> contents.suspects.add(event));
+        }
+        Version end = contents.checkpoint.position();
+        S state = contents.damage != null
+                ? newState()
+                : fold(
+                        position -> !position.isNewerThan(end),
+                        contents.failedEvents,
+                        guard,
+                        (event, failure) -> contents.damage =
+                                "a failed event may have changed the state, which cannot be built again because the earlier event at "
+                                        + event + " now throws "
+                                        + failure.getClass().getName() + "; let the state be immutable");
+        contents.state = state;
+        contents.isInDoubt = false;
+    }
+
+    /** Folds the stored events into a new state while the condition holds for their position. */
+    private S fold(
+            Predicate<Version> condition,
+            Set<Version> omitted,
+            Runnable guard,
+            BiConsumer<Version, RuntimeException> onFailure) {
         S state = newState();
-        contents.isSpoiled = isUsed(state);
         ProjectionDefinition<E> source = Objects.requireNonNull(replay).source();
         StoreCursor cursor = new StoreCursor(source.events().map(), Version.ABSENT);
-        Version end = contents.checkpoint.position();
-        while (!contents.isSpoiled && end.isNewerThan(cursor.position()) && !cursor.isAtEnd()) {
+        while (condition.test(cursor.position()) && !cursor.isAtEnd()) {
             for (StoredEvent stored : cursor.next(StoreCursor.MAX_PAGE_EVENTS)) {
-                if (!stored.position().isNewerThan(end) && !contents.failedEvents.contains(stored.position())) {
+                if (condition.test(stored.position()) && !omitted.contains(stored.position())) {
                     for (RecordedEvent<E> event : decodable(source, stored)) {
                         guard.run();
-                        state = evolved(state, event);
+                        try {
+                            state = evolved(state, event);
+                        } catch (RuntimeException e) {
+                            onFailure.accept(event.position(), e);
+                        }
                     }
                 }
             }
         }
-        contents.state = state;
-        contents.isInDoubt = false;
+        return state;
     }
 
     private static <E> List<RecordedEvent<E>> decodable(ProjectionDefinition<E> source, StoredEvent event) {
@@ -226,9 +268,8 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
     }
 
     @Override
-    boolean isSpoiled(long generation) {
-        Contents contents = generations.get(generation);
-        return contents != null && contents.isSpoiled;
+    Optional<String> damage(long generation) {
+        return Optional.ofNullable(generations.get(generation)).map(contents -> contents.damage);
     }
 
     @Override
@@ -245,8 +286,9 @@ public final class MemoryReadModel<E, S> extends ReadModel<E> {
         return generations.computeIfAbsent(generation, absent -> {
             Contents created = new Contents(generation);
             boolean followsEvents = !active.checkpoint.equals(Checkpoint.START);
-            created.isSpoiled =
-                    followsEvents && (isUsed(created.state) || (constant != null && created.state == active.state));
+            if (followsEvents && (isUsed(created.state) || (constant != null && created.state == active.state))) {
+                created.damage = SHARED_STATE;
+            }
             return created;
         });
     }

@@ -155,10 +155,10 @@ public final class Projection implements EventConsumer {
         Progress rebuild = record.rebuild();
         String conflict = conflictWith(record, runs);
         ProjectionStatus.State state = runs ? record.state() : ProjectionStatus.State.WAITING;
-        String problem =
-                record.generations().anyMatch(each -> definition.model().isSpoiled(each.generation()))
-                        ? MemoryReadModel.SHARED_STATE
-                        : record.problemFor(definition.version());
+        String problem = record.generations()
+                .flatMap(each -> definition.model().damage(each.generation()).stream())
+                .findFirst()
+                .orElse(record.problemFor(definition.version()));
         if (problem == null) {
             problem = started || closed ? stallProblem() : NOT_STARTED;
             if (problem != null && state == ProjectionStatus.State.RUNNING) {

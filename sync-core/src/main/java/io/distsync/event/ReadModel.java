@@ -5,6 +5,7 @@ import io.distsync.internal.message.Text;
 import io.distsync.lease.FencingToken;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +58,9 @@ public abstract sealed class ReadModel<E> permits MemoryReadModel, MapReadModel,
         return Outages.isOutage(failure);
     }
 
-    /** Returns whether the contents of a generation may be wrong, and cannot be built again. */
-    boolean isSpoiled(long generation) {
-        return false;
+    /** Returns why the contents of a generation may be wrong and cannot be built again, if that is so. */
+    Optional<String> damage(long generation) {
+        return Optional.empty();
     }
 
     /** Returns a view for writing the generation of an {@link Upgrade}. It has its own fence, so the owner continues. */

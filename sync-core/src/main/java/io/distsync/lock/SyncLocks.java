@@ -144,7 +144,13 @@ public final class SyncLocks implements AutoCloseable {
      * request.
      */
     public CompletableFuture<Optional<LockGrant>> tryLockAsync(String name, Duration wait, LockOptions options) {
-        return queues.acquireAsync(request(name, wait, options), LockGrant::new);
+        LockRequest request = request(name, wait, options);
+        Optional<LockGrant> kept = Optional.ofNullable(KeptLocks.find(queues, name))
+                .flatMap(own -> own.acquireAgain(Duration.ZERO, options.holdOptions(), options.isShared()))
+                .map(LockGrant::new);
+        return kept.isPresent()
+                ? CompletableFuture.completedFuture(kept)
+                : queues.acquireAsync(request, LockGrant::new);
     }
 
     /**

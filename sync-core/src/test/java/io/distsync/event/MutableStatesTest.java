@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,44 @@ class MutableStatesTest {
 
         eventually().until(() -> rows.get("a").isPresent());
         assertThat(rows.list("", null, 9).values()).hasSize(2).containsOnly(new Cart(List.of("tea", "milk")));
+    }
+
+    @Test
+    void failingEventsDoNotReplayTheStoreEach() {
+        aggregates(new Tally(), Tally::add).handle("ada", "tea bad ".repeat(50) + "tea");
+        AtomicInteger calls = new AtomicInteger();
+        MemoryReadModel<Added, Tally> model = MemoryReadModel.of(Tally::new, (tally, event) -> {
+            calls.incrementAndGet();
+            if (event.data().equals(Added.of("bad"))) {
+                throw new IllegalStateException("bad");
+            }
+            return tally.add(event.data());
+        });
+
+        store.projection("tally", model, FailurePolicy.SKIP, Duration.ZERO).start(elections);
+
+        eventually().until(() -> model.state().count == 51);
+        assertThat(calls).hasValueLessThan(600);
+    }
+
+    @Test
+    void stateThatCannotBeBuiltAgainStopsTheProjection() {
+        aggregates(new Tally(), Tally::add).handle("ada", "tea milk");
+        AtomicInteger calls = new AtomicInteger();
+        MemoryReadModel<Added, Tally> model = MemoryReadModel.of(Tally::new, (tally, event) -> {
+            if (calls.incrementAndGet() > 1) {
+                throw new IllegalStateException("no such item");
+            }
+            return tally.add(event.data());
+        });
+
+        Projection projection = store.projection("tally", model, FailurePolicy.SKIP, Duration.ZERO)
+                .start(elections);
+
+        assertThat(eventually()
+                        .until(projection::status, status -> status.state() == ProjectionStatus.State.FAILED)
+                        .problem())
+                .contains("the earlier event at");
     }
 
     @Test

@@ -97,13 +97,16 @@ public final class HolderReadWorkload implements Workload {
 
         private void read(LockGrant grant, boolean fromHandle) {
             Version expected = acknowledged;
-            Holders.Section unordered = Holders.of(node.service.backend()).suspend();
+            Holders.Section outsideCallback = Holders.of(node.service.backend()).suspend();
             boolean wasBehind = expected.isNewerThan(version(fromHandle));
-            unordered.close();
             long startMillis = world.now();
-            grant.handle.bindToCaller(); // A blocking acquisition would stop the virtual time.
-
-            Version found = version(fromHandle);
+            Version found;
+            try {
+                grant.handle.bindToCaller(); // A blocking acquisition would stop the virtual time.
+                found = version(fromHandle);
+            } finally {
+                outsideCallback.close();
+            }
 
             long waitedMillis = world.now() - startMillis;
             world.log.note(TOPIC.name(), node.name, "reads %s under the lock after %d ms", found, waitedMillis);

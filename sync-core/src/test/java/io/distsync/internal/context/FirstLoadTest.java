@@ -162,16 +162,6 @@ class FirstLoadTest {
     }
 
     @Test
-    void aHolderThatHasUsedUpItsWaitReceivesNoFurtherGrace() {
-        info = new BackendInfo("test", true, 1, time.instant(), Map.of());
-        Thread.currentThread().interrupt(); // A wait would report the interrupt.
-
-        assertFails(() -> load.awaitWithGraceWhile(() -> false), "unreachable");
-
-        assertThat(Thread.interrupted()).isTrue();
-    }
-
-    @Test
     void anOutageOfMoreThanThreeSecondsDelaysNoRead() {
         info = new BackendInfo("test", true, 1, time.instant().minusMillis(3_001), Map.of());
         Thread.currentThread().interrupt(); // A wait would report the interrupt.

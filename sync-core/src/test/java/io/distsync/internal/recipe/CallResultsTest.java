@@ -2,6 +2,7 @@ package io.distsync.internal.recipe;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -56,12 +57,13 @@ class CallResultsTest {
     }
 
     @Test
-    void publisherDoesNotKeepTheLock() {
+    void publisherIsRefusedAndReleasesTheLock() {
         Flow.Publisher<String> lazy = subscriber -> {};
 
-        Object result = locks.withLock("a", BOUND, grant -> lazy);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> locks.withLock("a", BOUND, grant -> lazy))
+                .withMessageContaining("toFuture()");
 
-        assertThat(result).isSameAs(lazy);
         locks.runWithLock("a", Duration.ZERO, grant -> {});
     }
 }

@@ -15,6 +15,7 @@ import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.InlineMap;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
@@ -100,7 +101,8 @@ final class LockName {
                     "the parameter lacks its prefix. Write #" + property.getName() + " inside the braces");
         }
         int onRoot = node instanceof CompoundExpression ? 1 : node.getChildCount();
-        for (int i = 0; i < onRoot; i++) {
+        int step = node instanceof InlineMap ? 2 : 1; // Its keys are no properties.
+        for (int i = step - 1; i < onRoot; i += step) {
             checkMissingHash(node.getChild(i), variables);
         }
     }

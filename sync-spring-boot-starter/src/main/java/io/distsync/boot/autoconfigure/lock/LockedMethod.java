@@ -4,7 +4,6 @@ import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
-import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
 import io.distsync.version.Limits;
@@ -85,10 +84,6 @@ record LockedMethod(
                         if (value.isNegative() || value.compareTo(MAX_DURATION) > 0) {
                             throw new IllegalArgumentException("it must be from 0s to 365d");
                         }
-                        SuspectSettings.checkDuration(
-                                "The " + attribute + " of " + described.place(),
-                                resolved,
-                                !attribute.equals("waitFor"));
                         return value;
                     },
                     "Set it to a duration such as 500ms, 5s or 1m.");

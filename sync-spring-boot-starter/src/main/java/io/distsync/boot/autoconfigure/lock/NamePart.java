@@ -1,11 +1,11 @@
 package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.internal.value.ApplicationFields;
+import io.distsync.internal.value.Classes;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -36,19 +36,13 @@ final class NamePart {
         }
         // A proxy shows the text of its target, whose class is a superclass.
         for (Class<?> type = part.getClass(); type != null; type = type.getSuperclass()) {
-            if (text.contains(type.getName() + "@") && !hasOwnText(type)) {
+            if (text.contains(type.getName() + "@") && !Classes.overrides(type, "toString")) {
                 throw new IllegalArgumentException(
                         "a lock name cannot be made from a " + type.getTypeName()
                                 + ", whose text differs between objects and nodes. Use a property such as its id, or implement toString()");
             }
         }
         partsOf(part).forEach(inner -> check(inner, text, visited));
-    }
-
-    private static boolean hasOwnText(Class<?> type) {
-        return Objects.requireNonNull(ReflectionUtils.findMethod(type, "toString"))
-                        .getDeclaringClass()
-                != Object.class;
     }
 
     private static Stream<?> partsOf(Object value) {

@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure.method;
 
-import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.internal.text.TopicName;
 
 /** Validates the lock or election name of an annotation after placeholder resolution. */
@@ -18,7 +17,6 @@ public final class AnnotatedName {
         if (name.contains("${")) {
             throw new IllegalArgumentException("'" + name + "' contains an unresolved placeholder");
         }
-        SuspectSettings.checkName("The name of a lock or an election", name);
         return TopicName.require(name);
     }
 }

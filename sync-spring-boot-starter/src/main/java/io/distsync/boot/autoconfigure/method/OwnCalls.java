@@ -1,7 +1,9 @@
 package io.distsync.boot.autoconfigure.method;
 
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.springframework.asm.Handle;
 import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
@@ -23,6 +25,7 @@ final class OwnCalls extends MethodVisitor {
     private final List<Call> calls;
     private final boolean isOfInnerClass;
     private final BitSet beanSlots = new BitSet();
+    private final Map<Label, BitSet> slotsAtJumps = new HashMap<>();
     private int depth;
 
     OwnCalls(List<Call> calls, boolean isOfInnerClass) {
@@ -103,7 +106,11 @@ final class OwnCalls extends MethodVisitor {
 
     @Override
     public void visitInsn(int opcode) {
-        execute(opcode);
+        if (opcode == Opcodes.DUP_X1) {
+            replace(2, 3);
+        } else {
+            execute(opcode);
+        }
     }
 
     @Override
@@ -119,6 +126,13 @@ final class OwnCalls extends MethodVisitor {
     @Override
     public void visitJumpInsn(int opcode, Label label) {
         execute(opcode);
+        slotsAtJumps.put(label, (BitSet) beanSlots.clone());
+    }
+
+    /** A slot holds the bean only if it does so on each way to the label. */
+    @Override
+    public void visitLabel(Label label) {
+        beanSlots.and(slotsAtJumps.getOrDefault(label, beanSlots));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,9 +97,12 @@ final class SelfInvocations {
     private Set<Body> entries() {
         Set<Body> entries = new LinkedHashSet<>();
         Set<String> called = new HashSet<>();
-        bodies.values()
-                .forEach(type ->
-                        type.values().forEach(body -> body.calls().forEach(call -> called.add(call.signature()))));
+        bodies.values().stream()
+                .flatMap(type -> type.values().stream())
+                .flatMap(body -> body.calls().stream())
+                .flatMap(call -> Stream.concat(
+                        Stream.of(call), Stream.ofNullable(resolve(call)).flatMap(next -> next.calls().stream())))
+                .forEach(call -> called.add(call.signature()));
         bodies.forEach((owner, type) -> type.values().stream()
                 .filter(body -> body.is(Opcodes.ACC_PRIVATE)
                         ? !body.is(Opcodes.ACC_SYNTHETIC) && !called.contains(body.signature())

@@ -4,12 +4,14 @@ import io.distsync.internal.concurrent.TransactionWatch.Participant;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
 import io.distsync.internal.recipe.CloseAwaiter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ final class WatchedTransaction implements TransactionSynchronization {
 
     private static final Logger log = LoggerFactory.getLogger(WatchedTransaction.class);
     private static final LogLimiter LOG_LIMITER = new LogLimiter();
+    private static final int RELEASES_AT_ONCE = 100;
 
     private final @Nullable String method = TransactionSynchronizationManager.getCurrentTransactionName();
     private final List<Runnable> checks = new ArrayList<>();
@@ -150,11 +153,25 @@ final class WatchedTransaction implements TransactionSynchronization {
             return LOWEST_PRECEDENCE - 1;
         }
 
+        /** Thousands of releases at once would time out behind each other. A store that is silent receives them anyway. */
+        private void endInBatches(List<Participant> all) {
+            CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
+            boolean isResponding = true;
+            for (int from = 0; from < all.size(); from += RELEASES_AT_ONCE) {
+                if (isResponding) {
+                    CloseAwaiter.await(sent, Duration.ofSeconds(3));
+                    isResponding = sent.isDone();
+                }
+                sent = CloseAwaiter.all(all.subList(from, Math.min(all.size(), from + RELEASES_AT_ONCE)).stream()
+                        .map(Participant::end));
+            }
+            CloseAwaiter.await(sent);
+        }
+
         @Override
         public void afterCompletion(int status) {
             if (!participants.isEmpty()) {
-                CloseAwaiter.await(
-                        CloseAwaiter.all(participants.values().stream().map(Participant::end)));
+                endInBatches(List.copyOf(participants.values()));
             }
             if (status != STATUS_ROLLED_BACK) {
                 followUps

@@ -36,6 +36,9 @@ class LockNamesTest {
             return true;
         }
 
+        @SyncLocked("order:#{ {id: #id} }")
+        void pack(int id) {}
+
         @SyncLocked("#{'order:' + #id}")
         boolean bill(Object id) {
             return true;

@@ -237,6 +237,7 @@ class LocksAndTransactionsTest {
             work.completeAsync(() -> "done");
 
             locks.runWithLock("x", BOUND, grant -> assertThat(work).isDone());
+            locks.tryLockAsync("x", Duration.ZERO).join().orElseThrow().close();
             fixture.ledger().book();
             LockOptions shared = locks.defaults().shared();
             locks.runWithLock("x", Duration.ZERO, shared, reader -> {

@@ -56,6 +56,25 @@ class SelfInvocationTest {
             accept(id);
         }
 
+        @SyncLocked("shipping")
+        Runnable callback() {
+            return new Runnable() {
+                @Override
+                public void run() {
+                    helperOfTheCallback();
+                }
+            };
+        }
+
+        private void helperOfTheCallback() {
+            accept("1");
+        }
+
+        void throughAChoice(Shipping proxy) {
+            (count > 0 ? self : this).accept("1");
+            (self = proxy).accept("1");
+        }
+
         void throughOtherReferences(Shipping proxy, Shipping[] all) {
             self.accept(toString());
             proxy.label(count++, count > 2 ? 1.5 : hashCode(), String.valueOf(this));
