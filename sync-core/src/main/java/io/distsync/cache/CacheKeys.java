@@ -7,11 +7,13 @@ import io.distsync.cache.internal.key.KeyIds;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +21,10 @@ import org.slf4j.LoggerFactory;
 final class CacheKeys {
 
     private static final Logger log = LoggerFactory.getLogger(CacheKeys.class);
-    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
-    private static final Pattern TYPED_NUMBER = Pattern.compile("(Long|Integer)\\((" + NUMBER + ")\\)");
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,19}");
+    private static final String TEXT = NUMBER + "|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+    private static final Pattern TWIN =
+            Pattern.compile("(?:Long|Integer|Short|Byte|BigInteger|UUID)\\((" + TEXT + ")\\)|" + TEXT);
 
     final KeyClasses classes;
 
@@ -29,6 +33,7 @@ final class CacheKeys {
     private final int stripes;
     private final UnaryOperator<Object> mapper;
     private final LogLimiter logLimiter = new LogLimiter();
+    private volatile boolean joinsTypes;
 
     CacheKeys(String name, String storedName, int stripes, UnaryOperator<Object> mapper, Disagreements disagreements) {
         this.classes = new KeyClasses(name, disagreements);
@@ -55,55 +60,35 @@ final class CacheKeys {
                             problem,
                             KeyIds.REMEDY);
         }
-        Address address = new Address(storedName, KeyIds.stripe(id.text(), stripes), id.text());
-        return new CacheKey(key, key.hashCode(), address, id.ambiguous(), id.unstable());
+        return new CacheKey(key, key.hashCode(), addressOf(id.text()), id.ambiguous(), id.unstable());
     }
 
-    /** Warns if an eviction finds no entry in memory, although the same number is there as a key of another type. */
-    void checkEviction(CacheKey evicted, EntryTable<?> table) {
-        checkEviction(evicted.given(), evicted.address(), table);
+    void joinTypes() {
+        joinsTypes = true;
     }
 
-    /** Checks the eviction of another node, which sends only the id of its key. */
-    void checkInvalidation(Address evicted, EntryTable<?> table) {
-        Matcher typed = TYPED_NUMBER.matcher(evicted.id());
-        if (!typed.matches()) {
-            checkEviction(evicted.id(), evicted, table);
-        } else if (typed.group(1).equals("Long")) {
-            checkEviction(Long.valueOf(typed.group(2)), evicted, table);
-        } else {
-            checkEviction((int) Long.parseLong(typed.group(2)), evicted, table);
+    /** Returns the ids that a write of this id affects. The first one is the same for all of them. */
+    List<String> twinsOf(String id) {
+        Matcher twin = joinsTypes ? TWIN.matcher(id) : null;
+        if (twin == null || !twin.matches()) {
+            return List.of(id);
         }
+        String text = Objects.requireNonNullElse(twin.group(1), id);
+        Stream<String> types = !NUMBER.matcher(text).matches()
+                ? Stream.of("UUID")
+                : new BigInteger(text).bitLength() < Integer.SIZE ? Stream.of("Long", "Integer") : Stream.of("Long");
+        return Stream.of(Stream.of(text), types.map(type -> type + "(" + text + ")"), Stream.of(id))
+                .flatMap(ids -> ids)
+                .distinct()
+                .toList();
     }
 
-    private void checkEviction(Object key, Address evicted, EntryTable<?> table) {
-        if (logLimiter.hasLogged(LogEvent.CACHE_KEY_TYPE_DIFFERS)
-                || !isWholeNumber(key)
-                || table.knownKey(key) != null) {
-            return;
-        }
-        Long number = Long.valueOf(key.toString());
-        for (Object twin : List.of(number, number.intValue(), key.toString())) {
-            CacheKey cached = table.knownKey(twin);
-            if (cached != null
-                    && twin.toString().equals(key.toString())
-                    && !cached.address().equals(evicted)
-                    && logLimiter.isFirst(LogEvent.CACHE_KEY_TYPE_DIFFERS)) {
-                LogEvent.CACHE_KEY_TYPE_DIFFERS
-                        .on(log)
-                        .log(
-                                "An eviction from cache '{}' has a key of type {}, so it misses the entry with the same number of"
-                                        + " type {}. If both mean the same entry, use one type for reads and evictions",
-                                name,
-                                key.getClass().getSimpleName(),
-                                twin.getClass().getSimpleName());
-            }
-        }
+    /** Returns the addresses that a write of the key affects. */
+    List<Address> affectedBy(CacheKey key) {
+        return twinsOf(key.id()).stream().map(this::addressOf).toList();
     }
 
-    private static boolean isWholeNumber(Object key) {
-        return key instanceof Long
-                || key instanceof Integer
-                || (key instanceof String text && NUMBER.matcher(text).matches());
+    private Address addressOf(String id) {
+        return new Address(storedName, KeyIds.stripe(id, stripes), id);
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,13 +106,30 @@ final class CopyingCache<K, V> implements SyncCache<K, V>, DeferrableCache<V> {
     @Override
     public CompletableFuture<@Nullable V> getAsync(
             K key, Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader) {
-        Objects.requireNonNull(loader, "loader");
+        return getAsync(key, Objects.requireNonNull(loader, "loader"), false);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable V> getForCaller(
+            Object key, Supplier<? extends CompletionStage<? extends @Nullable V>> loader) {
+        return getAsync((K) key, missing -> loader.get(), true);
+    }
+
+    @Override
+    public void joinKeyTypes() {
+        cache.joinKeyTypes();
+    }
+
+    private CompletableFuture<@Nullable V> getAsync(
+            K key,
+            Function<? super K, ? extends CompletionStage<? extends @Nullable V>> loader,
+            boolean prefersCaller) {
         MemoryEntry<Object> plain = cache.plainHit(key);
         if (plain != null) {
             return CompletableFuture.<@Nullable V>completedFuture((V) plain.value());
         }
         OwnLoad own = new OwnLoad();
-        return cache.getAsync(key, missing -> loader.apply(missing).<@Nullable Object>thenApply(own::capture))
+        return cache.getAsync(key, () -> loader.apply(key).<@Nullable Object>thenApply(own::capture), prefersCaller)
                 .<@Nullable V>thenCompose(snapshot -> {
                     Hit<V> hit = own.resolve(key, snapshot);
                     return hit != null

@@ -16,7 +16,7 @@ final class DefaultPinnedKey implements PinnedKey {
 
     @Override
     public String id() {
-        return key.id();
+        return cache.keyEncoder.twinsOf(key.id()).get(0);
     }
 
     @Override
@@ -26,7 +26,7 @@ final class DefaultPinnedKey implements PinnedKey {
 
     @Override
     public boolean matches(PinnedKey other) {
-        return other instanceof DefaultPinnedKey that && id().equals(that.id()) && key.matches(that.key);
+        return other instanceof DefaultPinnedKey that && key.id().equals(that.key.id()) && key.matches(that.key);
     }
 
     @Override

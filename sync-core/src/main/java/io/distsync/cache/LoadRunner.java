@@ -29,7 +29,7 @@ final class LoadRunner<V> {
     /*
      * Threads. The first caller of a key runs the load on its executor, and later callers join it. A joining caller may
      * already know of a write that the load has missed. A logical clock orders calls and reads, and a caller that began
-     * after the result was last known to be current starts again.
+     * after the result was last known to be current starts again, unless it has left its thread.
      */
 
     private static final Logger log = LoggerFactory.getLogger(LoadRunner.class);
@@ -79,6 +79,17 @@ final class LoadRunner<V> {
     CompletableFuture<Hit<V>> getAsync(CacheKey key, Loader<V> loader) {
         requireNoRecursion(key);
         return callers.with(loader, carried -> new Call(key, carried, context::execute, Runnable::run).start());
+    }
+
+    /**
+     * Blocks until the caller has joined a load of this node, found a value, or called the loader. It awaits no load of another node, because
+     * only another thread could take over if that load failed.
+     */
+    CompletableFuture<Hit<V>> startOnCaller(CacheKey key, Loader<V> loader) {
+        requireNoRecursion(key);
+        return callers.with(
+                loader,
+                carried -> context.await(caller -> new Call(key, carried, caller, Runnable::run).startOnCaller()));
     }
 
     private void requireNoRecursion(CacheKey key) {
@@ -185,6 +196,9 @@ final class LoadRunner<V> {
         private volatile long lastReadAt;
         private volatile boolean ranLoader;
 
+        /** Completes when the call no longer needs the thread of its caller. It is {@code null} if any thread may load. */
+        private @Nullable CompletableFuture<Void> handedOver;
+
         Call(CacheKey key, Loader<V> loader, Executor executor, Executor loaderExecutor) {
             this.key = key;
             this.loader = loader;
@@ -205,22 +219,41 @@ final class LoadRunner<V> {
             return result;
         }
 
+        CompletableFuture<CompletableFuture<Hit<V>>> startOnCaller() {
+            CompletableFuture<Void> free = new CompletableFuture<>();
+            handedOver = free;
+            return CompletableFuture.anyOf(free, start()).handle((first, failure) -> result);
+        }
+
+        private void handOver() {
+            if (handedOver != null) {
+                handedOver.complete(null);
+            }
+        }
+
         private CompletableFuture<Hit<V>> joinOrLead() {
             SharedLoad<V> own = new SharedLoad<>(key);
-            SharedLoad<V> load = memory.loads.computeIfAbsent(key.address(), absent -> own);
+            SharedLoad<V> running = memory.loads.computeIfAbsent(key.address(), absent -> own);
+            SharedLoad<V> load = handedOver == null || running.key.matches(key) ? running : own;
             awaited = load;
             if (load == own) {
                 lead(own);
+            } else {
+                handOver();
             }
             return CacheContext.resumeOn(executor, load.result).thenCompose(loaded -> {
-                boolean usable = loaded.currentAt() > beganAt && load.key.matches(key);
+                boolean usable = handedOver != null || (loaded.currentAt() > beganAt && load.key.matches(key));
                 Hit<V> hit = usable ? loaded.hit() : memory.table.freshById(key);
                 return hit == null ? joinOrLead() : CompletableFuture.completedFuture(hit);
             });
         }
 
         private void lead(SharedLoad<V> load) {
-            var unused = claims.claim(key, Intent.LOAD, executor, () -> lastReadAt = logicalClock.incrementAndGet())
+            Runnable beforeRead = () -> lastReadAt = logicalClock.incrementAndGet();
+            beforeRead.run();
+            var unused = (handedOver == null
+                            ? claims.claim(key, Intent.LOAD, executor, beforeRead)
+                            : levels.read(key, Intent.LOAD, executor))
                     .thenCompose(answer -> {
                         Hit<V> hit = answer.hit();
                         return hit == null
@@ -255,6 +288,7 @@ final class LoadRunner<V> {
                 return loader.load();
             } finally {
                 load.loaderThread = null;
+                handOver();
             }
         }
 

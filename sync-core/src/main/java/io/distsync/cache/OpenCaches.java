@@ -104,7 +104,6 @@ final class OpenCaches implements CacheStore.Listener {
     public void onInvalidation(Address key, long position) {
         DefaultSyncCache<?, ?> cache = byStoredName.get(key.cache());
         if (cache != null) {
-            cache.keyEncoder.checkInvalidation(key, cache.levels().memory.table);
             cache.levels().memory.invalidate(key, position);
             cache.keyEncoder.classes.onInvalidation(key.id());
         }

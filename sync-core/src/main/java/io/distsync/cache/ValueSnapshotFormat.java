@@ -7,6 +7,7 @@ import io.distsync.internal.recipe.cache.CacheFormat;
 import io.distsync.internal.value.Mutability;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +49,7 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
             byte[] bytes = e.bytes;
             return new ValueSnapshot.Local<>(() -> format.decodeAgain(bytes), e.toString());
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            return copiesAll ? serialize(value, e.toString()) : keepUncopied(value, e.toString());
+            return copiesAll ? serialize(value, e.toString()) : copyInMemory(value, e.toString());
         }
     }
 
@@ -86,37 +87,53 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
         }
     }
 
-    /** Does not try Java serialization, because such a copy of an entity can no longer load its lazy collections. */
-    private V keepUncopied(V value, String reason) {
-        if (logLimiter.isFirst(LogEvent.CACHE_MUTABLE_VALUE)) {
-            LogEvent.CACHE_MUTABLE_VALUE
-                    .on(log)
-                    .log(
-                            "All callers of cache '{}' receive the same mutable {}, because it cannot be copied exactly: {}. Cache an"
-                                    + " immutable value, or set copy-values: true to try Java serialization, false if no caller modifies it",
-                            cache,
-                            value.getClass().getName(),
-                            reason);
+    /** Does not use Java serialization, because such a copy of an entity can no longer load its lazy collections. */
+    private Object copyInMemory(V value, String reason) {
+        try {
+            V copy = ValueCopier.copyOf(value);
+            return copy == value ? value : new ValueSnapshot.Local<>(new Copies<>(copy), reason);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            return absent(reason, e);
         }
-        return value;
+    }
+
+    private record Copies<V>(V original) implements Supplier<V> {
+
+        @Override
+        public V get() {
+            return ValueCopier.copyOf(original);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Copies<?> that && ValueCopier.isSame(original, that.original);
+        }
+
+        @Override
+        public int hashCode() {
+            return original.getClass().hashCode();
+        }
     }
 
     private ValueSnapshot<V> serialize(V value, String reason) {
         try {
             return new ValueSnapshot.Local<>(SerializedValue.of(value), reason);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            if (logLimiter.isFirst(LogEvent.CACHE_UNCOPYABLE)) {
-                LogEvent.CACHE_UNCOPYABLE
-                        .on(log)
-                        .log(
-                                "A value of cache '{}' cannot be copied, so it is not cached: {}; Java serialization"
-                                        + " fails too: {}",
-                                cache,
-                                reason,
-                                e.toString());
-            }
-            return new ValueSnapshot.Absent<>();
+            return absent(reason, e);
         }
+    }
+
+    private ValueSnapshot<V> absent(String reason, Throwable failure) {
+        if (logLimiter.isFirst(LogEvent.CACHE_UNCOPYABLE)) {
+            LogEvent.CACHE_UNCOPYABLE
+                    .on(log)
+                    .log(
+                            "A value of cache '{}' cannot be copied, so it is not cached: {}; a copy in memory fails too: {}",
+                            cache,
+                            reason,
+                            failure.toString());
+        }
+        return new ValueSnapshot.Absent<>();
     }
 
     /** Returns a new copy of the value, or {@code null} if that fails. */

@@ -145,7 +145,9 @@ final class Registrant {
     }
 
     private ServiceInstance withHealth(ServiceInstance instance) {
-        return healthy || instance.status() != InstanceStatus.UP ? instance : instance.withStatus(InstanceStatus.DOWN);
+        return (healthy && options.isReady()) || instance.status() != InstanceStatus.UP
+                ? instance
+                : instance.withStatus(InstanceStatus.DOWN);
     }
 
     private ServiceInstance validate(ServiceInstance changed) {

@@ -29,7 +29,7 @@ public final class Registration implements AutoCloseable {
         registrant = new Registrant(runtime, map, instance, options);
     }
 
-    /** Returns the instance as the store has it or will have it. While health checks fail, DOWN replaces UP. */
+    /** Returns the instance as the store has it or will have it. While it is not ready or its health checks fail, DOWN replaces UP. */
     public ServiceInstance instance() {
         return registrant.instance();
     }

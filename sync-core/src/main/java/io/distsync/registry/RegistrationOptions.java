@@ -7,24 +7,28 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The options of a registration. Immutable; the {@code with} methods return copies. */
 public final class RegistrationOptions {
 
     private static final RegistrationOptions DEFAULTS =
-            new RegistrationOptions(Duration.ofSeconds(15), null, null, HealthCheckOptions.defaults());
+            new RegistrationOptions(Duration.ofSeconds(15), null, null, HealthCheckOptions.defaults(), () -> true);
 
     private final Duration lease;
     private final @Nullable Duration jitter;
     private final @Nullable HealthCheck healthCheck;
     private final HealthCheckOptions healthCheckOptions;
+    private final BooleanSupplier readiness;
 
     private RegistrationOptions(
             Duration lease,
             @Nullable Duration jitter,
             @Nullable HealthCheck healthCheck,
-            HealthCheckOptions healthCheckOptions) {
+            HealthCheckOptions healthCheckOptions,
+            BooleanSupplier readiness) {
+        this.readiness = readiness;
         this.lease = lease;
         this.jitter = jitter;
         this.healthCheck = healthCheck;
@@ -43,7 +47,11 @@ public final class RegistrationOptions {
      */
     public RegistrationOptions withLease(Duration value) {
         return new RegistrationOptions(
-                LeaseKeeper.checkLease("the lease of an instance", value), jitter, healthCheck, healthCheckOptions);
+                LeaseKeeper.checkLease("the lease of an instance", value),
+                jitter,
+                healthCheck,
+                healthCheckOptions,
+                readiness);
     }
 
     /**
@@ -58,7 +66,7 @@ public final class RegistrationOptions {
             throw new IllegalArgumentException("the jitter of a registration must be from 0 to "
                     + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(value));
         }
-        return new RegistrationOptions(lease, value, healthCheck, healthCheckOptions);
+        return new RegistrationOptions(lease, value, healthCheck, healthCheckOptions, readiness);
     }
 
     /**
@@ -68,12 +76,29 @@ public final class RegistrationOptions {
      */
     public RegistrationOptions withHealthCheck(HealthCheck check, HealthCheckOptions options) {
         return new RegistrationOptions(
-                lease, jitter, Objects.requireNonNull(check, "check"), Objects.requireNonNull(options, "options"));
+                lease,
+                jitter,
+                Objects.requireNonNull(check, "check"),
+                Objects.requireNonNull(options, "options"),
+                readiness);
     }
 
     /** Returns a copy with a health check that uses {@link HealthCheckOptions#defaults()}. */
     public RegistrationOptions withHealthCheck(HealthCheck check) {
         return withHealthCheck(check, HealthCheckOptions.defaults());
+    }
+
+    /**
+     * Returns a copy with which DOWN replaces UP while the condition is false. The registration tests it at each {@linkplain
+     * Registration#update update}, so it must not block.
+     */
+    public RegistrationOptions withReadiness(BooleanSupplier value) {
+        return new RegistrationOptions(
+                lease, jitter, healthCheck, healthCheckOptions, Objects.requireNonNull(value, "readiness"));
+    }
+
+    boolean isReady() {
+        return readiness.getAsBoolean();
     }
 
     Duration lease() {
@@ -112,6 +137,6 @@ public final class RegistrationOptions {
     }
 
     private List<?> settings() {
-        return Arrays.asList(lease, jitter, healthCheck, healthCheckOptions);
+        return Arrays.asList(lease, jitter, healthCheck, healthCheckOptions, readiness);
     }
 }

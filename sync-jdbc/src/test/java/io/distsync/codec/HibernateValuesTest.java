@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.distsync.SyncService;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.cache.CacheOptions;
+import io.distsync.cache.SyncCache;
+import io.distsync.cache.SyncCaches;
 import io.distsync.testsupport.tier.SlowTest;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
@@ -11,6 +16,7 @@ import jakarta.persistence.Id;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.hibernate.Hibernate;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
@@ -98,6 +104,24 @@ class HibernateValuesTest {
     void proxyThatSurvivesIsAccepted() {
         SESSIONS.inSession(session -> assertThat(encode(new Tolerant(session.getReference(Owner.class, 1L))))
                 .contains(OWNER));
+    }
+
+    @Test
+    void cacheCopiesAnEntityWithItsLoadedCollection() {
+        try (SyncService service = SyncService.using(LocalSyncBackend.create());
+                SyncCaches caches = SyncCaches.using(service)) {
+            SyncCache<Long, Owner> owners = caches.cache("owners", Owner.class, CacheOptions.defaults());
+            owners.put(1L, SESSIONS.fromSession(session -> {
+                Owner owner = session.getReference(Owner.class, 1L);
+                Hibernate.initialize(owner.getPets());
+                return owner;
+            }));
+
+            Objects.requireNonNull(owners.get(1L, id -> null)).getPets().clear();
+
+            assertThat(Objects.requireNonNull(owners.get(1L, id -> null)).getPets())
+                    .containsExactly("Leo");
+        }
     }
 
     private static Object wrap(Owner owner, String place) {

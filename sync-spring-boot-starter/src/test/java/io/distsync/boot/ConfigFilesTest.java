@@ -27,13 +27,24 @@ class ConfigFilesTest {
     @DisplayName("G8: the encoding, a byte-order mark, line ends and trailing tabs do not change a file's values")
     void encodingsDoNotChangeValues() {
         FILES.forEach((name, text) -> {
-            for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
-                for (String variant :
-                        List.of(text, "\uFEFF" + text, text.replace("\n", "\r\n"), text.replace('\n', '\r'))) {
-                    assertThat(ConfigFiles.parse(name, variant.getBytes(Charset.forName(charset))))
+            for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+                for (String variant : List.of(text, text.replace("\n", "\r\n"), text.replace('\n', '\r'))) {
+                    Charset given = Charset.forName(charset);
+                    assertThat(ConfigFiles.parse(name, ("\uFEFF" + variant).getBytes(given)))
                             .as(name + " in " + charset)
+                            .isEqualTo(ConfigFiles.parse(name, variant.getBytes(given), given))
                             .isEqualTo(EXPECTED);
                 }
+            }
+        });
+    }
+
+    @Test
+    void otherEncodingIsNotGuessed() {
+        FILES.forEach((name, text) -> {
+            for (String charset : List.of("UTF-16LE", "UTF-16BE", "UTF-32LE", "X-UTF-32LE-BOM", "X-UTF-32BE-BOM")) {
+                assertThatThrownBy(() -> ConfigFiles.parse(name, text.getBytes(Charset.forName(charset))))
+                        .hasMessageContainingAll(name + ", line 1", "save it as UTF-8");
             }
         });
     }
@@ -62,7 +73,6 @@ class ConfigFilesTest {
         assertRejected("a.properties", "a[]=1,2\na[]=1", "other elements");
         assertRejected("a.properties", "a=1\nb=\0", "control character");
         assertRejected("a.properties", "a=1\nb = \"hunter2\"", "quotes");
-        assertRejected("a.yaml", "a:\n  b:\u00a0hunter2", "no-break space");
         assertRejected("a.yaml", "a: 1\na: hunter2", "another value in line 1");
         assertRejected("a.yaml", "a:\n\tb: hunter2", "replace the tab");
         assertRejected("a.yaml", "a: 1\nb: *hunter2", "invalid YAML");

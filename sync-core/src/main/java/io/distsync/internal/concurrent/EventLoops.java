@@ -31,6 +31,13 @@ public final class EventLoops {
     /** Returns whether the thread belongs to Netty, to a non-blocking scheduler of Reactor, or delivers the store's replies. */
     public static boolean includes(Thread thread) {
         return isNonBlocking(thread)
-                || LIBRARY_THREADS.matcher(thread.getName()).matches();
+                || (thread.getName().startsWith("distsync-")
+                        && LIBRARY_THREADS.matcher(thread.getName()).matches());
+    }
+
+    /** Returns whether the calling thread is neither an event loop nor interrupted. */
+    public static boolean mayBlock() {
+        Thread caller = Thread.currentThread();
+        return !caller.isInterrupted() && !includes(caller);
     }
 }

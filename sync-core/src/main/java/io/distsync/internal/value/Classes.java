@@ -50,4 +50,11 @@ public final class Classes {
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new));
     }
+
+    /** Returns a constructor that runs no code of the class. It comes from the factory of JEP 260, which a custom runtime may lack. */
+    public static Constructor<?> allocator(Class<?> type) throws ReflectiveOperationException {
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, Object.class.getConstructor());
+    }
 }

@@ -2,7 +2,6 @@ package io.distsync.boot.autoconfigure;
 
 import io.distsync.SyncService;
 import io.distsync.boot.internal.StoreOrigin;
-import io.distsync.boot.internal.SuspectSettings;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,6 @@ final class StartupReport implements SmartInitializingSingleton {
         LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin, mode) + caveat);
         JsonLibraryCheck.run(context.getClassLoader());
         ignored.forEach((reason, names) -> reportIgnored(String.join(", ", names), reason));
-        SuspectSettings.checkBound(context);
     }
 
     static void reportIgnored(String names, String reason) {

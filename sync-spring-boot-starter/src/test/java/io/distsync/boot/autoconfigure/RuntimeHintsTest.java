@@ -149,8 +149,8 @@ class RuntimeHintsTest {
                         // A class that the image lacks costs only a warning, or is no sign of a mode.
                         "MissingModeCheck org.springframework.util.ClassUtils.isPresent",
                         "MissingModeCheck org.springframework.util.ClassUtils.resolveClassName",
-                        "UnusedCacheSettings org.springframework.util.ClassUtils.isPresent",
-                        "UnusedCacheSettings org.springframework.util.ClassUtils.resolveClassName",
+                        "FormerProvider org.springframework.util.ClassUtils.isPresent",
+                        "FormerProvider org.springframework.util.ClassUtils.resolveClassName",
                         // ReadModelTransactions.Hints registers the getter of each transaction manager.
                         "SpringSqlTransactions org.springframework.util.ClassUtils.getMethodIfAvailable",
                         "SpringSqlTransactions org.springframework.util.ReflectionUtils.invokeMethod",
@@ -195,12 +195,12 @@ class RuntimeHintsTest {
                         // A native image has no class files, and omits this check.
                         "SelfInvocations java.lang.Class.getResourceAsStream",
                         // Lock name expressions.
+                        "NamePart org.springframework.util.ReflectionUtils.getField",
                         "LockName org.springframework.expression.Expression.getValue",
                         // Expressions in annotations, which the bean factory also evaluates.
                         "Trial org.springframework.expression.Expression.getValue",
                         // Only builds a text.
                         "Place org.springframework.util.ClassUtils.getQualifiedMethodName",
-                        "LockName org.springframework.util.ClassUtils.getQualifiedMethodName",
                         // Cached values, which each application must register itself.
                         "CacheValueFormat java.lang.reflect.Field.getDeclaringClass",
                         "CacheValueFormat java.lang.reflect.Field.getName",

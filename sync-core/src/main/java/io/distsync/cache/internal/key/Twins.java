@@ -17,7 +17,7 @@ final class Twins {
         protected Optional<Constructor<?>> computeValue(Class<?> type) {
             try {
                 return Optional.<Constructor<?>>of(
-                                type.isRecord() ? Classes.canonicalConstructor(type) : allocator(type))
+                                type.isRecord() ? Classes.canonicalConstructor(type) : Classes.allocator(type))
                         .filter(Constructor::trySetAccessible);
             } catch (ReflectiveOperationException | RuntimeException | LinkageError unavailable) {
                 return Optional.empty();
@@ -66,12 +66,5 @@ final class Twins {
         } catch (ReflectiveOperationException | IllegalArgumentException rejected) {
             return null;
         }
-    }
-
-    /** Uses the factory that the JDK keeps for serialization libraries (JEP 260). A custom runtime may lack it. */
-    private static Constructor<?> allocator(Class<?> type) throws ReflectiveOperationException {
-        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-        return (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, Object.class.getConstructor());
     }
 }

@@ -4,8 +4,10 @@ import io.distsync.backend.Payload;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +37,15 @@ public interface DeferrableCache<V> {
      */
     List<Payload> invalidationsOf(List<String> ids);
 
-    /** Returns a future whose dependent actions see the thread-local variables of the calling thread after a miss. */
+    /** Returns a future whose dependent actions run in the context of the calling thread if the lookup is a miss. */
     <T extends @Nullable Object> CompletableFuture<T> inCallerContext(CompletableFuture<T> lookup, Predicate<T> isMiss);
+
+    /** Gets a value asynchronously, but calls the loader on the calling thread or not at all. An event loop never blocks. */
+    CompletableFuture<@Nullable V> getForCaller(
+            Object key, Supplier<? extends CompletionStage<? extends @Nullable V>> loader);
+
+    /** Makes each write of a number or a UUID also evict the keys of other types that have the same text. */
+    void joinKeyTypes();
 
     /** Returns whether a completed write still waits for the delivery of its invalidation. */
     boolean hasUndelivered();

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 /** A key of one cache as it was at one moment, for a write that takes place later. */
 public interface PinnedKey {
 
-    /** Returns the id of the key. The cache holds at most one entry for each id. */
+    /** Returns an id that all keys share which a write of this key replaces or evicts. */
     String id();
 
     /** Returns whether a write of this key clears the cache, because an equal key may have another id. */

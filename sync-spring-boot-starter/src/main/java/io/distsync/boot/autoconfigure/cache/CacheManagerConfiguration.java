@@ -45,7 +45,6 @@ class CacheManagerConfiguration {
             ConfigurableListableBeanFactory beans,
             Environment environment,
             TimeSource time) {
-        UnusedCacheSettings.checkFormerProvider(properties, environment, beans);
         List<String> packages = new ArrayList<>(properties.trustedPackages());
         if (AutoConfigurationPackages.has(beans)) {
             packages.addAll(AutoConfigurationPackages.get(beans));
@@ -53,7 +52,7 @@ class CacheManagerConfiguration {
         TrustedClasses trusted = new TrustedClasses(packages, beans.getBeanClassLoader());
         return new SyncCacheManager(
                 caches,
-                properties,
+                FormerProvider.applyTo(properties, environment, beans),
                 format.getIfAvailable(() -> new CacheValueFormat(trusted)),
                 trusted,
                 new DeclaredCaches(beans),

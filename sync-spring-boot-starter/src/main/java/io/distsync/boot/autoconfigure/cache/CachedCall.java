@@ -3,12 +3,13 @@ package io.distsync.boot.autoconfigure.cache;
 import io.distsync.cache.CacheLookup;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
@@ -33,13 +34,16 @@ final class CachedCall {
     /** The enclosing calls whose puts the writes of this call supersede. */
     private final List<LaterWrites> superseded;
 
+    /** The call fills this map, before any subscription. */
+    private final IdentityHashMap<CacheOperation, Object> contexts = new IdentityHashMap<>(1);
+
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;
     private boolean resultInDoubt;
     private boolean puts;
     private boolean awaitsLookup;
-    private BooleanSupplier reloads = () -> false;
+    private boolean hasLookedUp;
     private @Nullable LaterWrites laterWrites;
     private CacheTransactions transactions = CacheTransactions.NONE;
     private UnaryOperator<Object> elementCopier = UnaryOperator.identity();
@@ -99,22 +103,28 @@ final class CachedCall {
         return resultInDoubt;
     }
 
-    /** Records that Spring has received the lookup as a future. */
-    synchronized void awaitLookup() {
-        awaitsLookup = true;
+    /** @param isAwaited whether Spring has received the lookup as a future */
+    synchronized void onLookup(boolean isAwaited) {
+        hasLookedUp = true;
+        awaitsLookup |= isAwaited;
+    }
+
+    synchronized boolean hasLookedUp() {
+        return hasLookedUp;
     }
 
     synchronized boolean awaitsLookup() {
         return awaitsLookup;
     }
 
-    /** Makes this call ignore and keep a cached value. Each subscription to the result of a miss subscribes to the method's publisher. */
-    synchronized void reloadIf(BooleanSupplier condition) {
-        reloads = condition;
-    }
-
-    synchronized boolean reloads() {
-        return reloads.getAsBoolean();
+    /** Returns the context of an operation, so that each subscription has the caches, the condition and the key of the call. */
+    <C> C contextOf(CacheOperation operation, Class<C> type, Supplier<C> factory) {
+        Object known = contexts.get(operation);
+        if (known == null) {
+            known = factory.get();
+            contexts.put(operation, known);
+        }
+        return type.cast(known);
     }
 
     synchronized void expectPut() {
@@ -169,9 +179,9 @@ final class CachedCall {
         miss.abandon();
     }
 
-    /** Transfers the responsibility for a miss to the caller, or returns {@code false} if it was abandoned. */
-    synchronized boolean take(CacheLookup.Miss<?> miss) {
-        return unfilled.removeIf(load -> load.miss().equals(miss));
+    /** Transfers the responsibility for a miss to the caller. */
+    synchronized void take(CacheLookup.Miss<?> miss) {
+        unfilled.removeIf(load -> load.miss().equals(miss));
     }
 
     /** Prevents this call from waiting for an enclosing call that loads the same key. */

@@ -8,6 +8,7 @@ import io.distsync.boot.internal.redis.SeparateCacheStore;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import io.distsync.time.TimeSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
@@ -63,12 +64,11 @@ class NearCacheConfiguration {
     @Bean
     @Lazy
     @ConditionalOnSingleCandidate(SyncCaches.class)
-    ResourceKind syncCacheInventory(
-            SyncCaches caches, SyncCacheProperties properties, ObjectProvider<SyncCacheManager> managers) {
+    ResourceKind syncCacheInventory(SyncCaches caches, ObjectProvider<SyncCacheManager> managers) {
         return caches.inventory(() -> managers.stream()
-                .flatMap(manager -> manager.getCacheNames().stream())
-                .distinct()
-                .collect(Collectors.toMap(name -> name, properties::options)));
+                .flatMap(
+                        manager -> manager.getCacheNames().stream().map(name -> Map.entry(name, manager.options(name))))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first)));
     }
 
     @Bean

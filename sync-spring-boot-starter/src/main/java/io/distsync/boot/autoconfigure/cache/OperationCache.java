@@ -1,11 +1,13 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.cache.CacheLookup;
+import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.recipe.cache.DeferrableCache;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +17,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperationCache extends SpringCache {
 
-    /* Threads. Spring calls put only after the read has completed, which orders the accesses to the fields. */
+    /* Threads. Spring calls put only after the read has completed, which orders the accesses to the fields. Subscriptions may
+     * compete for the miss. */
 
     private final CachedCall call;
     /** The transaction in which the call began. An asynchronous call may outlast it, and a put may suspend it. */
     private final DeferredWrites.@Nullable Handle origin;
 
+    private final AtomicReference<CacheLookup.@Nullable Miss<Object>> miss = new AtomicReference<>();
     private boolean hasRead;
-    private CacheLookup.@Nullable Miss<Object> miss;
+
+    /** The result of the asynchronous lookup, which later subscriptions share. A miss that is known at once has none. */
+    private @Nullable CompletableFuture<@Nullable ValueWrapper> answer;
 
     OperationCache(SpringCache shared, CachedCall call, boolean puts) {
         super(shared.cache, shared.transactions, shared.trusted);
@@ -46,14 +52,33 @@ final class OperationCache extends SpringCache {
         return super.get(key, loader);
     }
 
+    /** Returns {@code null} for a miss that is known at once, because Spring then invokes the method on the calling thread. */
     @Override
-    public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
-        hasRead = true;
-        call.awaitLookup();
-        // Spring calls the method on the thread that completes this future, and a transaction is bound to its thread.
-        return transactions.seesUncommittedData()
-                ? CompletableFuture.completedFuture(get(key))
-                : ((DeferrableCache<?>) cache).inCallerContext(super.retrieve(key), Objects::isNull);
+    public @Nullable CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
+        if (!hasRead) {
+            hasRead = true;
+            CompletableFuture<@Nullable ValueWrapper> lookup = lookUp(key);
+            answer = lookup.isDone() && !lookup.isCompletedExceptionally() && lookup.join() == null ? null : lookup;
+            call.onLookup(answer != null);
+        }
+        return answer == null ? null : answer.copy(); // A subscriber may cancel its future.
+    }
+
+    private CompletableFuture<@Nullable ValueWrapper> lookUp(Object key) {
+        if (transactions.affecting(key) != null || transactions.seesUncommittedData()) {
+            return CompletableFuture.completedFuture(get(key));
+        }
+        call.releaseEnclosing(getName(), key);
+        if (EventLoops.mayBlock()) {
+            var unused = call.writes().exceptionally(reportedBelow -> null).join();
+            return call.writes().thenApply(evicted -> remember(key, cache.lookupNow(key)));
+        }
+        return ((DeferrableCache<?>) cache)
+                .inCallerContext(
+                        call.writes()
+                                .thenCompose(evicted -> cache.lookupAsync(key))
+                                .thenApply(lookup -> remember(key, lookup)),
+                        Objects::isNull);
     }
 
     @Override
@@ -66,8 +91,12 @@ final class OperationCache extends SpringCache {
     public void put(Object key, @Nullable Object value) {
         if (!hasRead) {
             write(new CacheWrite.Put(key, fromSpring(value), null));
-        } else if (miss != null && call.take(miss)) {
-            write(new CacheWrite.Fill(key, fromSpring(value), miss));
+            return;
+        }
+        CacheLookup.Miss<Object> first = miss.getAndSet(null);
+        if (first != null) {
+            call.take(first);
+            write(new CacheWrite.Fill(key, fromSpring(value), first));
         }
     }
 
@@ -80,15 +109,6 @@ final class OperationCache extends SpringCache {
         // The loaded value reaches the cache only at the commit, so this read must not make other readers wait.
         // An asynchronous load takes no token, because it may outlast the transaction.
         return call.isAsynchronous() ? wrap(cache.getEntry(key)) : remember(key, cache.lookupNow(key));
-    }
-
-    @Override
-    CompletableFuture<@Nullable ValueWrapper> readAsync(Object key) {
-        call.releaseEnclosing(getName(), key);
-        return call.writes()
-                .thenCompose(done -> cache.lookupAsync(key))
-                .thenApply(
-                        lookup -> lookup instanceof CacheLookup.Hit && call.reloads() ? null : remember(key, lookup));
     }
 
     @Override
@@ -121,7 +141,7 @@ final class OperationCache extends SpringCache {
 
     private @Nullable ValueWrapper remember(Object key, CacheLookup<Object> lookup) {
         if (lookup instanceof CacheLookup.Miss<Object> found) {
-            miss = found;
+            miss.set(found);
             call.track(getName(), key, found);
         }
         return wrap(lookup);

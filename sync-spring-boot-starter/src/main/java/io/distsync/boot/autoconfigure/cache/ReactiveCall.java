@@ -15,8 +15,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A call of a cached method that returns a publisher or a {@code CompletionStage}. A near cache reports a miss through a future. Spring then
- * requires a {@code Mono} or {@code Flux} from the method, and supports only one subscription.
+ * A call of a cached method that returns a publisher or a {@code CompletionStage}. If a cache answers through a future, Spring
+ * requires a {@code Mono} or {@code Flux} from the method. Its result supports only one subscription.
  */
 final class ReactiveCall {
 
@@ -25,12 +25,9 @@ final class ReactiveCall {
     /** A second invocation would skip the advice between the cache and the method, such as a security check. */
     private final SingletonSupplier<CacheOperationInvoker> outcome;
 
-    private volatile boolean isInvoked;
-
     private ReactiveCall(ReactiveAdapter adapter, CacheOperationInvoker invoker) {
         this.adapter = adapter;
         outcome = SingletonSupplier.of(() -> {
-            isInvoked = true;
             try {
                 Object result = invoker.invoke();
                 return () -> result;
@@ -51,10 +48,6 @@ final class ReactiveCall {
         return adapter == null ? null : new ReactiveCall(adapter, invoker);
     }
 
-    boolean isInvoked() {
-        return isInvoked;
-    }
-
     /** Invokes the method once, and returns its result in the form that Spring needs for the call. */
     @Nullable
     Object invoke(CachedCall call) {
@@ -66,7 +59,7 @@ final class ReactiveCall {
         return adapter.isMultiValue() ? Flux.from(publisher) : Mono.from(publisher);
     }
 
-    /** Returns a result that takes each subscription after the first through the cache again. */
+    /** Returns a result that lets Spring build a new pipeline for each subscription after the first. */
     Object resubscribable(Object first, Supplier<@Nullable Object> again) {
         if (!adapter.getDescriptor().isDeferred()) {
             return first;

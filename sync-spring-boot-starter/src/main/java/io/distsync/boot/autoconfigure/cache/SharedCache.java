@@ -56,7 +56,10 @@ final class SharedCache extends SpringCache {
     }
 
     @Override
-    CompletableFuture<@Nullable ValueWrapper> readAsync(Object key) {
+    public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
+        if (transactions.affecting(key) != null) {
+            return CompletableFuture.completedFuture(get(key));
+        }
         return cache.lookupAsync(key).thenApply(lookup -> {
             if (lookup instanceof CacheLookup.Miss<Object> miss) {
                 miss.abandon(); // A put is not certain to follow, so other callers must not wait.

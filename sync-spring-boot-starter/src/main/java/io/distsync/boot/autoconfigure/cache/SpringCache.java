@@ -98,12 +98,6 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     }
 
     @Override
-    public CompletableFuture<@Nullable ValueWrapper> retrieve(Object key) {
-        DeferredWrites deferred = transactions.affecting(key);
-        return deferred != null ? CompletableFuture.completedFuture(readOwn(deferred, key)) : readAsync(key);
-    }
-
-    @Override
     @SuppressWarnings("unchecked") // Spring's caches have no value type.
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
         if (transactions.affecting(key) != null || transactions.seesUncommittedData()) {
@@ -111,8 +105,8 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
             ValueWrapper entry = get(key);
             return entry != null ? CompletableFuture.completedFuture((T) entry.get()) : loader.get();
         }
-        CompletableFuture<T> loaded = (CompletableFuture<T>) cache.getAsync(
-                key, missing -> Rollbacks.withhold(loader, loader).thenApply(SpringCache::fromSpring));
+        CompletableFuture<T> loaded = (CompletableFuture<T>) ((DeferrableCache<Object>) cache)
+                .getForCaller(key, () -> Rollbacks.withhold(loader, loader).thenApply(SpringCache::fromSpring));
         return loaded.exceptionallyCompose(
                 failure -> NestedExceptionUtils.getMostSpecificCause(failure) instanceof Rollbacks.Withheld rolledBack
                         ? rolledBack.resultFor(loader, loader)
@@ -152,8 +146,6 @@ abstract sealed class SpringCache implements Cache permits SharedCache, Operatio
     }
 
     abstract @Nullable ValueWrapper read(Object key);
-
-    abstract CompletableFuture<@Nullable ValueWrapper> readAsync(Object key);
 
     /** Applies a write regardless of any transaction. */
     abstract void apply(CacheWrite write);

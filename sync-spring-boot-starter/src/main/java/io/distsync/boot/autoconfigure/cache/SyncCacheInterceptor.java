@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -64,14 +65,36 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         if (reactive == null) {
             return execute(call, invoker, target, method, args);
         }
-        Object result = execute(call, () -> reactive.invoke(call), target, method, args);
-        return result == null || !call.awaitsLookup()
-                ? result
-                : reactive.resubscribable(result, () -> {
-                    CachedCall again = new CachedCall(true, CURRENT.get(), preview);
-                    again.reloadIf(reactive::isInvoked);
-                    return execute(again, () -> reactive.invoke(again), target, method, args);
-                });
+        Supplier<@Nullable Object> pipeline = () -> execute(call, () -> reactive.invoke(call), target, method, args);
+        Object result = pipeline.get();
+        return result == null || !call.hasLookedUp() ? result : reactive.resubscribable(result, pipeline);
+    }
+
+    @Override
+    protected CacheOperationContext getOperationContext(
+            CacheOperation operation, Method method, @Nullable Object[] args, Object target, Class<?> targetClass) {
+        CachedCall call = Objects.requireNonNull(CURRENT.get());
+        return call.isAsynchronous()
+                ? call.contextOf(
+                        operation,
+                        PinnedContext.class,
+                        () -> new PinnedContext(
+                                getCacheOperationMetadata(operation, method, targetClass), args, target))
+                : super.getOperationContext(operation, method, args, target, targetClass);
+    }
+
+    /** Computes the key of a lookup once, because it may depend on the calling thread. */
+    private final class PinnedContext extends CacheOperationContext {
+
+        PinnedContext(CacheOperationMetadata metadata, @Nullable Object[] args, Object target) {
+            super(metadata, args, target);
+        }
+
+        @Override
+        protected @Nullable Object generateKey(@Nullable Object result) {
+            Object known = getGeneratedKey();
+            return known != null ? known : super.generateKey(result);
+        }
     }
 
     private @Nullable Object execute(

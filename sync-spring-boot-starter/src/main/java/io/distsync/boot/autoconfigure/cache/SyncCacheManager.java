@@ -2,8 +2,10 @@ package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.backend.PayloadFormat;
 import io.distsync.boot.internal.cache.TrustedClasses;
+import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
+import io.distsync.internal.recipe.cache.DeferrableCache;
 import io.distsync.time.TimeSource;
 import java.util.Collection;
 import java.util.Map;
@@ -62,13 +64,15 @@ final class SyncCacheManager implements CacheManager {
     }
 
     private Cache open(String name) {
-        SyncCache<Object, Object> cache = caches.cache(name, format, properties.options(name));
+        SyncCache<Object, Object> cache = caches.cache(name, format, options(name));
+        ((DeferrableCache<?>) cache).joinKeyTypes();
         Cache opened = new SharedCache(cache, transactionsOf(cache), trusted, time);
-        Cache first = byName.computeIfAbsent(name, unused -> opened);
-        if (first == opened) {
-            UnusedCacheSettings.checkName(name, properties, declared);
-        }
-        return first;
+        return byName.computeIfAbsent(name, unused -> opened);
+    }
+
+    /** A key that names a declared cache exactly belongs to no other one. */
+    CacheOptions options(String name) {
+        return properties.options(name, key -> declared.names().noneMatch(key::equals));
     }
 
     private CacheTransactions transactionsOf(SyncCache<Object, Object> cache) {

@@ -6,8 +6,12 @@ import io.distsync.cache.FeedLossPolicy;
 import io.distsync.cache.SyncCaches;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -44,9 +48,41 @@ public record SyncCacheProperties(
 
     /** Returns the configured options of a cache, for example to pass them to {@link SyncCaches}. */
     public CacheOptions options(String name) {
+        return options(name, key -> true);
+    }
+
+    /** Spring Boot drops most punctuation from a key without brackets, and an environment variable has neither case nor dashes. */
+    CacheOptions options(String name, Predicate<String> isFreeKey) {
         CacheOptions common = defaults.applyTo(CacheOptions.defaults(), "sync.cache.defaults.");
-        Options own = caches.get(name);
-        return own == null ? common : own.applyTo(common, "sync.cache.caches." + name + ".");
+        String bound = name.replaceAll("[^\\p{Alnum}_-]", "");
+        return Stream.of(name, bound, bound.replaceAll("[_-]", "").toLowerCase(Locale.ROOT))
+                .filter(key -> caches.containsKey(key) && (key.equals(name) || isFreeKey.test(key)))
+                .findFirst()
+                .map(key -> Objects.requireNonNull(caches.get(key)).applyTo(common, "sync.cache.caches." + key + "."))
+                .orElse(common);
+    }
+
+    /** Returns these properties with another default time to live. */
+    SyncCacheProperties withTimeToLive(Duration value) {
+        Options old = defaults;
+        Options changed = new Options(
+                value,
+                old.jitter,
+                old.maximumSize,
+                old.maxStale,
+                old.negativeTimeToLive,
+                old.refreshAhead,
+                old.staleIfError,
+                old.softTimeout,
+                old.hardTimeout,
+                old.loadWait,
+                old.reloadInterval,
+                old.settlingTime,
+                old.settlingTimeToLive,
+                old.maxValueSize,
+                old.feedLossPolicy,
+                old.copyValues);
+        return new SyncCacheProperties(enabled, transactionAware, trustedPackages, changed, caches, redis);
     }
 
     /**

@@ -23,18 +23,15 @@ final class CloudAutoRegistration implements AutoServiceRegistration, Registrati
     private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 384;
 
     private final CloudRegistration registration;
-    private final CloudInstances instances;
     private final ObjectProvider<RegistrationLifecycle<?>> lifecycles;
     private final ApplicationEventPublisher events;
     private volatile boolean running;
 
     CloudAutoRegistration(
             CloudRegistration registration,
-            CloudInstances instances,
             ObjectProvider<RegistrationLifecycle<?>> lifecycles,
             ApplicationEventPublisher events) {
         this.registration = registration;
-        this.instances = instances;
         this.lifecycles = lifecycles;
         this.events = events;
     }
@@ -44,7 +41,6 @@ final class CloudAutoRegistration implements AutoServiceRegistration, Registrati
         registration.prepare(instance);
         events.publishEvent(new InstancePreRegisteredEvent(this, registration));
         forEachLifecycle(each -> each.postProcessBeforeStartRegister(registration));
-        instances.checkMetadata(registration.prepared());
         register.accept(registration.prepared());
         registration.registered();
         forEachLifecycle(each -> each.postProcessAfterStartRegister(registration));

@@ -6,9 +6,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Adapts a registry instance to Spring Cloud.
@@ -24,7 +21,10 @@ record CloudInstance(ServiceInstance instance, Map<String, String> metadata)
 
     static CloudInstance of(ServiceInstance instance) {
         Map<String, String> metadata = new LinkedHashMap<>(instance.metadata());
-        metadata.put(WEIGHT, String.valueOf(instance.weight()));
+        if (instance.weight() != 1
+                || !metadata.containsKey(WEIGHT)) { // An instance may state its weight only in its metadata.
+            metadata.put(WEIGHT, String.valueOf(instance.weight()));
+        }
         putText(metadata, ZONE, instance.zone());
         putText(metadata, POOL, instance.pool());
         return new CloudInstance(instance, Collections.unmodifiableMap(metadata));
@@ -62,16 +62,6 @@ record CloudInstance(ServiceInstance instance, Map<String, String> metadata)
         if (!value.isEmpty()) {
             metadata.put(key, value);
         }
-    }
-
-    /** Returns an entry of the instance's metadata that Spring Cloud receives with the value of a field instead. */
-    static Optional<String> replacedKey(ServiceInstance instance) {
-        Map<String, String> shown = of(instance).metadata();
-        return Stream.of(WEIGHT, ZONE, POOL)
-                .filter(key -> instance.metadata().containsKey(key))
-                .filter(key ->
-                        !Objects.equals(shown.get(key), instance.metadata().get(key)))
-                .findFirst();
     }
 
     static List<org.springframework.cloud.client.ServiceInstance> all(List<ServiceInstance> instances) {

@@ -1,17 +1,19 @@
 package io.distsync.boot.autoconfigure.cloud;
 
+import io.distsync.error.SyncException;
+import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.context.FirstLoad;
-import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.log.LogLimiter;
-import io.distsync.internal.message.Text;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.ServiceView;
 import io.distsync.registry.SyncRegistry;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,14 +29,20 @@ final class CloudInstances {
             List<ServiceInstance> from, List<org.springframework.cloud.client.ServiceInstance> instances) {}
 
     private static final Logger log = LoggerFactory.getLogger(CloudInstances.class);
+    private static final Duration MAX_AGE = Duration.ofSeconds(30);
 
-    private final LogLimiter logLimiter = new LogLimiter();
     private final SyncRegistry registry;
     private final Map<String, CachedList> cache = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> initialLoads = new ConcurrentHashMap<>();
+    private final TimeSource time;
+    private final BooleanSupplier isStoreReachable;
+    private volatile List<String> stored = List.of();
+    private @Nullable Long listedAtNanos;
 
-    CloudInstances(SyncRegistry registry) {
+    CloudInstances(SyncRegistry registry, TimeSource time, BooleanSupplier isStoreReachable) {
         this.registry = registry;
+        this.time = time;
+        this.isStoreReachable = isStoreReachable;
     }
 
     /**
@@ -51,7 +59,6 @@ final class CloudInstances {
         if (last == null || last.from() != available) {
             last = new CachedList(available, CloudInstance.all(available));
             cache.put(service, last);
-            available.forEach(this::checkMetadata);
         }
         return last.instances();
     }
@@ -72,21 +79,6 @@ final class CloudInstances {
         return wait.isDone() ? null : wait;
     }
 
-    /** Warns once if Spring Cloud does not receive the weight, zone or pool that the metadata of an instance names. */
-    void checkMetadata(ServiceInstance instance) {
-        CloudInstance.replacedKey(instance)
-                .filter(key -> logLimiter.isFirst(LogEvent.REGISTRY_METADATA_REPLACED))
-                .ifPresent(key -> LogEvent.REGISTRY_METADATA_REPLACED
-                        .on(log)
-                        .log(
-                                "Spring Cloud does not receive the metadata entry '{}' of an instance of '{}', because the instance's own {} replaces it. Set"
-                                        + " sync.registry.{} in that service",
-                                key,
-                                Text.printable(instance.service()),
-                                key,
-                                key));
-    }
-
     private @Nullable ServiceView view(String service) {
         try {
             return registry.instances(service);
@@ -95,16 +87,37 @@ final class CloudInstances {
         }
     }
 
-    /**
-     * Returns the services that this application has registered, and the non-empty services that it has looked up. The
-     * store has no index of all services.
-     */
+    /** Returns the services of the store and those that this node knows. Blocks if the list of the store is outdated. */
     List<String> services() {
         Stream<String> lookedUp = registry.views().values().stream()
                 .filter(view -> view.isLoaded() && !view.all().isEmpty())
                 .map(ServiceView::service);
         Stream<String> registered = registry.registrations().stream()
                 .map(registration -> registration.instance().service());
-        return Stream.concat(lookedUp, registered).distinct().sorted().toList();
+        return Stream.of(lookedUp, registered, storedServices().stream())
+                .flatMap(names -> names)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Keeps the last list during an outage, because Spring Cloud's health indicator asks for it. */
+    private List<String> storedServices() {
+        if (!EventLoops.mayBlock()) {
+            return stored;
+        }
+        synchronized (this) {
+            long now = time.nanos();
+            if ((listedAtNanos == null || now - listedAtNanos >= MAX_AGE.toNanos())
+                    && isStoreReachable.getAsBoolean()) {
+                try {
+                    stored = registry.fetchServices();
+                    listedAtNanos = now;
+                } catch (SyncException e) {
+                    log.debug("Failed to list the services", e);
+                }
+            }
+            return stored;
+        }
     }
 }

@@ -30,9 +30,8 @@ class CloudRegistrationConfiguration {
     @Bean
     CloudAutoRegistration syncAutoServiceRegistration(
             CloudRegistration registration,
-            CloudInstances instances,
             ObjectProvider<RegistrationLifecycle<?>> lifecycles,
             ApplicationEventPublisher events) {
-        return new CloudAutoRegistration(registration, instances, lifecycles, events);
+        return new CloudAutoRegistration(registration, lifecycles, events);
     }
 }

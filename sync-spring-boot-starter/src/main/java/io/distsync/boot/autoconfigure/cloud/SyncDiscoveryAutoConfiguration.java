@@ -1,11 +1,14 @@
 package io.distsync.boot.autoconfigure.cloud;
 
+import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.autoconfigure.registry.HostAddress;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
 import io.distsync.registry.SyncRegistry;
+import io.distsync.time.TimeSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -39,8 +42,13 @@ import org.springframework.context.annotation.Import;
 public final class SyncDiscoveryAutoConfiguration {
 
     @Bean
-    CloudInstances syncCloudInstances(SyncRegistry registry) {
-        return new CloudInstances(registry);
+    CloudInstances syncCloudInstances(
+            SyncRegistry registry, ObjectProvider<ActiveService> active, ObjectProvider<TimeSource> time) {
+        return new CloudInstances(
+                registry,
+                time.getIfUnique(TimeSource::system),
+                () -> active.stream()
+                        .allMatch(each -> each.service().status().backend().unreachableSince() == null));
     }
 
     @Bean

@@ -27,4 +27,10 @@ final class SyncDiscoveryClient implements DiscoveryClient {
     public List<String> getServices() {
         return instances.services();
     }
+
+    /** Another registry wins while it has instances, because a migration adds them to this one at a time. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
 }

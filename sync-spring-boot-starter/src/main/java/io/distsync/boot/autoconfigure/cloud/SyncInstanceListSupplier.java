@@ -3,6 +3,12 @@ package io.distsync.boot.autoconfigure.cloud;
 import java.util.List;
 import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
+import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClient;
+import org.springframework.cloud.client.discovery.simple.reactive.SimpleReactiveDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
@@ -15,8 +21,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Supplies instances to Spring Cloud LoadBalancer from the local view. Delegates to Spring Cloud's own supplier if the registry
- * has no available instance of the service.
+ * Supplies instances to Spring Cloud LoadBalancer from the local view. Spring Cloud's own supplier comes first if another
+ * library has a discovery client, and otherwise only if the registry has no available instance of the service.
  */
 final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSupplier {
 
@@ -25,12 +31,15 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
 
     private final ServiceInstanceListSupplier registry;
     private final Flux<List<ServiceInstance>> lastResort;
+    private final boolean hasOtherRegistry;
 
     private SyncInstanceListSupplier(
             ServiceInstanceListSupplier registry,
             ServiceInstanceListSupplier standard,
-            Flux<List<ServiceInstance>> lastResort) {
+            Flux<List<ServiceInstance>> lastResort,
+            boolean hasOtherRegistry) {
         super(standard);
+        this.hasOtherRegistry = hasOtherRegistry;
         this.registry = registry;
         this.lastResort = lastResort;
     }
@@ -48,7 +57,21 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
                 standard,
                 isReactive
                         ? ofBlockingClient(context).get().subscribeOn(Schedulers.boundedElastic())
-                        : Flux.just(List.of()));
+                        : Flux.just(List.of()),
+                hasOtherRegistry(context, standard.getServiceId()));
+    }
+
+    /** Spring Cloud always has its simple clients, so they count only if they list the service. */
+    private static boolean hasOtherRegistry(ConfigurableApplicationContext context, String service) {
+        return context.getBeanProvider(DiscoveryClient.class).stream()
+                        .anyMatch(client -> client instanceof SimpleDiscoveryClient
+                                ? !client.getInstances(service).isEmpty()
+                                : !(client instanceof SyncDiscoveryClient
+                                        || client instanceof CompositeDiscoveryClient))
+                || context.getBeanProvider(ReactiveDiscoveryClient.class).stream()
+                        .anyMatch(client -> !(client instanceof SyncReactiveDiscoveryClient
+                                || client instanceof ReactiveCompositeDiscoveryClient
+                                || client instanceof SimpleReactiveDiscoveryClient));
     }
 
     static ServiceInstanceListSupplier ofBlockingClient(ConfigurableApplicationContext context) {
@@ -87,15 +110,19 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
 
     private Flux<List<ServiceInstance>> firstWithInstances(
             Function<ServiceInstanceListSupplier, Flux<List<ServiceInstance>>> read) {
-        return read.apply(registry)
-                .concatMap(own -> !own.isEmpty()
-                        ? Flux.just(own)
-                        : read.apply(delegate)
-                                .concatMap(others -> others.isEmpty() ? lastResort : Flux.just(others))
-                                .map(SyncInstanceListSupplier::unlessOfRegistry));
+        Flux<List<ServiceInstance>> own = Flux.defer(() -> read.apply(registry));
+        Flux<List<ServiceInstance>> others = orElse(
+                Flux.defer(() -> read.apply(delegate)).map(SyncInstanceListSupplier::unlessOfRegistry),
+                lastResort.map(SyncInstanceListSupplier::unlessOfRegistry));
+        return hasOtherRegistry ? orElse(others, own) : orElse(own, others);
     }
 
-    /** The discovery clients include the registry, so their cache can hold an instance that has registered between the two lookups, and left since. */
+    private static Flux<List<ServiceInstance>> orElse(
+            Flux<List<ServiceInstance>> first, Flux<List<ServiceInstance>> second) {
+        return first.concatMap(instances -> instances.isEmpty() ? second : Flux.just(instances));
+    }
+
+    /** The discovery clients include the registry, so their cache can hold an instance that has left it. */
     private static List<ServiceInstance> unlessOfRegistry(List<ServiceInstance> instances) {
         return !instances.isEmpty() && instances.get(0) instanceof CloudInstance ? List.of() : instances;
     }

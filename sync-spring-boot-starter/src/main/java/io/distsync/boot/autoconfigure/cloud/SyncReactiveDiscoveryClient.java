@@ -40,6 +40,12 @@ final class SyncReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     @Override
     public Flux<String> getServices() {
-        return Flux.defer(() -> Flux.fromIterable(instances.services()));
+        return Flux.defer(() -> Flux.fromIterable(instances.services())).subscribeOn(Schedulers.boundedElastic());
+    }
+
+    /** Another registry wins while it has instances, because a migration adds them to this one at a time. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
     }
 }

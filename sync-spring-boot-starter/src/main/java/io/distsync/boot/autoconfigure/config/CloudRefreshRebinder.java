@@ -2,18 +2,13 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.internal.config.binding.PropertiesType;
 import io.distsync.boot.internal.config.importing.LiveEnvironment;
-import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.log.LogLimiter;
-import java.util.ArrayList;
+import io.distsync.boot.internal.config.validation.BindingPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ApplicationContext;
@@ -29,12 +24,9 @@ final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChang
 
     /* Threads. Stored changes arrive one at a time. Other events can arrive on any thread, and only discard knowledge. */
 
-    private static final Logger log = LoggerFactory.getLogger(CloudRefreshRebinder.class);
-
     private final LiveEnvironment live;
     private final ApplicationContext context;
     private final Map<String, PropertiesType> types = new ConcurrentHashMap<>();
-    private final LogLimiter logLimiter = new LogLimiter();
 
     /** The inputs of the latest binding of each bean. */
     private volatile Map<String, List<String>> boundInputs = new ConcurrentHashMap<>();
@@ -96,32 +88,18 @@ final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChang
 
     private void rebindAffected(ConfigurationPropertiesRebinder rebinder, StoredChange change) {
         Map<String, List<String>> bound = boundInputs;
-        List<String> exposed = new ArrayList<>();
         rebinder.getErrors().clear();
         for (String name : rebinder.getBeanNames()) {
             PropertiesType type = types.get(name);
             List<String> inputs = change.inputs.get(name);
-            if (type == null || inputs == null) {
+            List<String> before = inputs == null ? null : bound.put(name, inputs);
+            // The inputs also show a change that reaches the prefix through a placeholder.
+            boolean isAffected = before != null
+                    ? !before.equals(inputs)
+                    : type != null && change.getKeys().stream().anyMatch(key -> BindingPolicy.covers(type, key));
+            if (isAffected) {
                 rebinder.rebind(name);
-                continue;
             }
-            // The injected values and the callbacks of a bean that is not simple may depend on any property.
-            boolean affected = !inputs.equals(bound.remove(name)) || !type.simple();
-            if (affected
-                    && rebinder.rebind(name)
-                    && type.method() == BindMethod.JAVA_BEAN
-                    && logLimiter.isFirst(LogEvent.CONFIG_REBOUND, name)) {
-                exposed.add(type.type().getName());
-            }
-            bound.put(name, inputs);
-        }
-        if (!exposed.isEmpty()) {
-            LogEvent.CONFIG_REBOUND
-                    .on(log)
-                    .log(
-                            "Spring Cloud has rebound {}. Other threads can see null or default values in such a bean during a"
-                                    + " change. Read it through LiveProperties, and set sync.config.publish-event=false",
-                            exposed);
         }
     }
 }

@@ -15,16 +15,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param prefixes Prefixes of the keys that the store may set. If empty, writes are limited to the prefixes of the
  *     application's configuration properties beans.
- * @param importTimeout Time to wait for the store at startup. The default is 1s for an optional import, and 10s
- *     otherwise.
+ * @param importTimeout Time to wait for the store at startup. The default is 10s. An optional import ends its wait if the
+ *     connection is refused.
  * @param cacheFile File that keeps the last valid values in plain text. An optional import reads it if the store is
  *     unreachable.
  * @param refreshScope Whether a change also refreshes the beans of Spring Cloud's refresh scope.
  * @param refreshJitter Maximum random delay before a node refreshes the beans of the refresh scope.
  * @param maxVersions Highest version of each profile's document that this node uses. With 0, it uses none. Set it to
  *     start a node and repair a document that prevents the start.
- * @param publishEvent Whether a change publishes Spring Cloud's EnvironmentChangeEvent, which rebinds mutable
- *     configuration properties beans.
+ * @param publishEvent Whether a change publishes Spring Cloud's EnvironmentChangeEvent, which rebinds the mutable
+ *     configuration properties beans whose keys have changed. Other threads can then see default values in these beans.
  */
 @ConfigurationProperties(SyncConfigProperties.PREFIX)
 public record SyncConfigProperties(
@@ -34,7 +34,7 @@ public record SyncConfigProperties(
         boolean refreshScope,
         @DefaultValue("1s") Duration refreshJitter,
         @DefaultValue Map<String, Long> maxVersions,
-        @DefaultValue("true") boolean publishEvent) {
+        @DefaultValue("false") boolean publishEvent) {
 
     static final String PREFIX = "sync.config";
 

@@ -1,17 +1,19 @@
 package io.distsync.boot.autoconfigure.registry;
 
 import io.distsync.boot.SyncOwnRegistration;
+import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.concurrent.ShutdownDeadline;
-import io.distsync.registry.InstanceStatus;
+import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.registry.Registration;
+import io.distsync.registry.RegistrationStatus;
 import io.distsync.registry.ServiceInstance;
-import io.distsync.time.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.boot.availability.ApplicationAvailability;
-import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -30,27 +32,22 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
     private final Supplier<ServiceInstance> instance;
     private final Function<ServiceInstance, Registration> register;
     private final Supplier<RegistrationParticipant> participant;
-    private final @Nullable ApplicationAvailability availability;
     private volatile @Nullable Registration registration;
     private volatile boolean running;
-    private @Nullable UnreadyInstanceWatch watch;
 
     /**
      * Creates the lifecycle bean.
      *
      * @param instance describes the application; called after the web server has started
      * @param participant resolved lazily, because the participant may depend on this bean
-     * @param availability the readiness to compare with the registered status, or {@code null} if a health check sets that status
      */
     OwnRegistration(
             Supplier<ServiceInstance> instance,
             Function<ServiceInstance, Registration> register,
-            Supplier<RegistrationParticipant> participant,
-            @Nullable ApplicationAvailability availability) {
+            Supplier<RegistrationParticipant> participant) {
         this.instance = instance;
         this.register = register;
         this.participant = participant;
-        this.availability = availability;
     }
 
     @Override
@@ -67,16 +64,19 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
         destroy(); // Close the registration from before a restart, because the port may have changed.
         participant.get().register(instance.get(), described -> registration = register.apply(described));
         running = true;
-        if (availability != null) {
-            watch = new UnreadyInstanceWatch(
-                    () -> isUp() && availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC,
-                    Scheduler.threaded("distsync-readiness-watch"));
-            watch.start();
-        }
+        onReadinessChange(); // It may have changed during the registration.
     }
 
-    private boolean isUp() {
-        return running && current().instance().status() == InstanceStatus.UP;
+    /** Writes the instance again if its status differs. Waits briefly, so that an application is usually listed once it is ready. */
+    void onReadinessChange() {
+        Registration existing = registration;
+        if (running && existing != null) {
+            CompletableFuture<?> written =
+                    existing.updateAsync(UnaryOperator.identity()).exceptionally(failure -> null);
+            if (EventLoops.mayBlock() && existing.status() == RegistrationStatus.REGISTERED) {
+                CloseAwaiter.await(written, Duration.ofSeconds(1));
+            }
+        }
     }
 
     @Override
@@ -87,9 +87,6 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
 
     @Override
     public void destroy() {
-        if (watch != null) {
-            watch.close();
-        }
         Registration existing = registration;
         if (existing != null) {
             existing.close();

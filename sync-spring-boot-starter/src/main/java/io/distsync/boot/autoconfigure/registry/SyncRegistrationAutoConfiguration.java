@@ -5,17 +5,18 @@ import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.Readiness;
+import io.distsync.boot.internal.load.LoadGate;
 import io.distsync.registry.HealthCheckOptions;
-import io.distsync.registry.Registration;
 import io.distsync.registry.RegistrationOptions;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
+import java.util.Objects;
 import java.util.UUID;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -30,21 +31,29 @@ public final class SyncRegistrationAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(SyncOwnRegistration.class)
+    InstanceReadiness syncInstanceReadiness(Readiness startup, LoadGate loads) {
+        return new InstanceReadiness(startup, loads);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(SyncOwnRegistration.class)
     OwnRegistration syncOwnRegistration(
             SyncRegistry registry,
             SyncRegistrationProperties properties,
-            SyncProperties syncProperties,
             Environment environment,
             ObjectProvider<HostAddress> address,
-            ObjectProvider<ApplicationAvailability> availability,
+            InstanceReadiness readiness,
             ObjectProvider<RegistrationParticipant> participant) {
         String service = service(properties, environment);
-        return new OwnRegistration(
+        OwnRegistration own = new OwnRegistration(
                 () -> instance(
                         service, properties, environment, address.getIfAvailable(() -> HostAddress::ofThisMachine)),
-                instance -> register(registry, instance, properties.healthCheck(), syncProperties, environment),
-                () -> participant.getIfAvailable(() -> RegistrationParticipant.NONE),
-                properties.healthCheck().path() == null ? availability.getIfUnique() : null);
+                instance -> registry.register(
+                        instance,
+                        withCheck(registry.defaults().withReadiness(readiness), properties.healthCheck(), environment)),
+                () -> participant.getIfAvailable(() -> RegistrationParticipant.NONE));
+        readiness.onChange(own::onReadinessChange);
+        return own;
     }
 
     private static String service(SyncRegistrationProperties properties, Environment environment) {
@@ -74,7 +83,7 @@ public final class SyncRegistrationAutoConfiguration {
         return ServiceInstance.of(service, host == null ? machine : host, port)
                 .withId(id(properties, machine, port))
                 .withSecure(properties.secure() || server.secure())
-                .withWeight(properties.weight())
+                .withWeight(Objects.requireNonNull(properties.weight()))
                 .withPool(properties.pool())
                 .withZone(properties.zone())
                 .withMetadata(properties.metadata());
@@ -87,21 +96,12 @@ public final class SyncRegistrationAutoConfiguration {
         return port == 0 ? UUID.randomUUID().toString() : host + ":" + port;
     }
 
-    private static Registration register(
-            SyncRegistry registry,
-            ServiceInstance instance,
-            SyncRegistrationProperties.Check check,
-            SyncProperties syncProperties,
-            Environment environment) {
-        if (check.path() == null) {
-            return registry.register(instance);
-        }
-        return registry.register(
-                instance,
-                RegistrationOptions.defaults()
-                        .withLease(syncProperties.registry().lease())
-                        .withHealthCheck(
-                                SelfCheck.http(check.path(), environment),
-                                HealthCheckOptions.defaults().withInterval(check.interval())));
+    private static RegistrationOptions withCheck(
+            RegistrationOptions options, SyncRegistrationProperties.Check check, Environment environment) {
+        return check.path() == null
+                ? options
+                : options.withHealthCheck(
+                        SelfCheck.http(check.path(), environment),
+                        HealthCheckOptions.defaults().withInterval(check.interval()));
     }
 }

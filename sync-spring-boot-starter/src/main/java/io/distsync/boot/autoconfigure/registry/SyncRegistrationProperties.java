@@ -6,7 +6,9 @@ import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.version.Limits;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -21,9 +23,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param host Host to register. Defaults to server.address, or else to the first non-loopback address of this machine.
  * @param port Port to register. From 0 (no port) to 65535. Defaults to the port of the web server.
  * @param secure Whether callers must use TLS. Always true if the registered web server uses TLS.
- * @param weight Share of calls that this instance receives, relative to other instances. From 0 to 1000.
- * @param pool Pool of instances within the service that this instance belongs to.
- * @param zone Zone in which this instance runs.
+ * @param weight Share of calls that this instance receives, relative to other instances. From 0 to 1000. Defaults to the metadata
+ *     entry "weight", or else to 1.
+ * @param pool Pool of instances within the service that this instance belongs to. Defaults to the metadata entry "pool".
+ * @param zone Zone in which this instance runs. Defaults to the metadata entry "zone".
  * @param metadata Additional key-value pairs to publish to callers.
  */
 @ConfigurationProperties("sync.registry")
@@ -34,7 +37,7 @@ public record SyncRegistrationProperties(
         @Nullable String host,
         @Nullable Integer port,
         @DefaultValue("false") boolean secure,
-        @DefaultValue("1") int weight,
+        @Nullable Integer weight,
         @DefaultValue("") String pool,
         @DefaultValue("") String zone,
         @DefaultValue Map<String, String> metadata,
@@ -50,8 +53,16 @@ public record SyncRegistrationProperties(
         if (port != null) {
             requireRange("sync.registry.port", port, MAX_PORT);
         }
+        zone = merge("zone", zone, metadata);
+        pool = merge("pool", pool, metadata);
+        String stated = merge("weight", Objects.toString(weight, ""), metadata);
+        Map<String, String> others = new HashMap<>(metadata);
+        if (weight == null) {
+            weight = stated.matches("\\d{1,3}|1000") ? Integer.parseInt(stated) : 1;
+        }
+        others.remove("weight", weight.toString()); // The entry would outlast a change of the weight.
         requireRange("sync.registry.weight", weight, ServiceInstance.MAX_WEIGHT);
-        metadata = Map.copyOf(metadata);
+        metadata = Map.copyOf(others);
         requireSize(metadata);
     }
 
@@ -86,6 +97,18 @@ public record SyncRegistrationProperties(
                         "sync.registry.health-check.path", path, "must be a path that begins with a slash");
             }
         }
+    }
+
+    /** Spring Cloud has these properties in the metadata. */
+    private static String merge(String name, String value, Map<String, String> metadata) {
+        String entry = metadata.getOrDefault(name, value).strip();
+        if (!value.isEmpty() && !entry.equals(value.strip())) {
+            throw new InvalidSyncPropertyException(
+                    "sync.registry.metadata." + name,
+                    entry,
+                    "must be removed or agree with sync.registry." + name + " (" + value + ")");
+        }
+        return value.isEmpty() ? entry : value;
     }
 
     static void requireText(String property, @Nullable String value) {

@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.cache;
 
 import io.distsync.internal.recipe.cache.AccessOrder;
+import io.distsync.internal.recipe.cache.JdkCollections;
 import io.distsync.internal.value.Classes;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -168,11 +169,7 @@ enum Container {
     }
 
     private static boolean isModifiable(Object value) {
-        Class<?> type = value.getClass();
-        return Classes.isJdk(type)
-                && (Modifier.isPublic(type.getModifiers())
-                        || value instanceof EnumSet
-                        || type.getName().startsWith("java.util.Collections$Synchronized"));
+        return Classes.isJdk(value.getClass()) && !JdkCollections.isUnmodifiable(value);
     }
 
     private static boolean isInternalToJdk(Object value) {

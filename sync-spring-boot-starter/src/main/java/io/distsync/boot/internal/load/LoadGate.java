@@ -56,7 +56,7 @@ public final class LoadGate implements SmartApplicationListener, SmartLifecycle,
     }
 
     /** A shutdown stops the listeners, which must not count as the end of their loads. */
-    boolean isShut() {
+    public boolean isShut() {
         return closed ? !finished : !awaited().isEmpty();
     }
 

@@ -8,22 +8,32 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.Drafts.Draft;
 import io.distsync.boot.autoconfigure.cache.Drafts.Form;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.ResponseEntity;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.web.client.RestClient;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests mutable values in Spring's caches without {@code copy-values}. */
-@ExtendWith(OutputCaptureExtension.class)
 class DefaultCopiesTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
@@ -33,7 +43,7 @@ class DefaultCopiesTest {
             .withPropertyValues("sync.cache.enabled=true");
 
     @Test
-    void eachCallerChangesItsOwnCopy(CapturedOutput output) {
+    void eachCallerChangesItsOwnCopy() {
         contexts.run(context -> {
             Drafts drafts = context.getBean(Drafts.class);
             for (Form form : Form.values()) {
@@ -47,7 +57,6 @@ class DefaultCopiesTest {
             drafts.user("ann").eraseCredentials();
             assertThat(drafts.user("ann").getPassword()).isEqualTo("secret");
         });
-        assertThat(output).doesNotContain("same mutable");
     }
 
     @Test
@@ -71,15 +80,80 @@ class DefaultCopiesTest {
         });
     }
 
-    @Test
-    void valueThatCannotBeCopiedIsReportedOnce(CapturedOutput output) {
+    /** Changes the value after the put and after a hit, and expects the next hit to show neither change. */
+    private <T> void assertIsolated(T value, Consumer<T> change) {
         contexts.run(context -> {
-            Draft open = new Draft("open");
-            open.editor = new Object();
-            context.getBean(Drafts.class).put(1, open);
-            context.getBean(Drafts.class).put(2, open);
+            Cache cache = context.getBean(SyncCacheManager.class).getCache("values");
+            String original = value.toString();
+            cache.put(1, value);
+            change.accept(value);
+            assertThat(value.toString()).isNotEqualTo(original);
+            change.accept(requireNonNull(cache.get(1, () -> value)));
+
+            assertThat(original.equals(read(cache).toString())).as("unchanged").isTrue();
         });
-        assertThat(output).containsOnlyOnce("same mutable").contains("'drafts'", "copy-values");
+    }
+
+    @Test
+    void rowsOfJdbcTemplateAreCopied() {
+        List<Map<String, Object>> rows =
+                new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:")).queryForList("select 'tea' as name");
+
+        assertIsolated(rows, all -> requireNonNull(all.get(0).put("name", "changed")));
+    }
+
+    @Test
+    void valueAboveTheSizeLimitIsCopied() {
+        List<Map<String, String>> large = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            large.add(new HashMap<>(Map.of("text", i + "x".repeat(1_000))));
+        }
+
+        assertIsolated(large, all -> all.get(7).clear());
+    }
+
+    @Test
+    void jsonTreeIsCopied() {
+        assertIsolated(
+                JsonMapper.shared().readTree("{\"a\": {\"b\": [1]}}"),
+                tree -> tree.withArray("/a/b").add(2));
+    }
+
+    @Test
+    void containersOfAnyClassAreCopied() {
+        assertIsolated(new LinkedMultiValueMap<>(Map.of("a", new ArrayList<>(List.of(1)))), map -> map.add("a", 2));
+        assertIsolated(new TreeSet<>(Comparator.comparing(String::length)), set -> set.add("a"));
+        assertIsolated(new LinkedHashMap<>(1, 1, true), map -> map.put("a", 1));
+        assertIsolated(new HttpHeaders(), headers -> headers.add("a", "b"));
+    }
+
+    @Test
+    void subListIsModifiable() {
+        assertIsolated(new ArrayList<>(List.of(3, 2, 1)).subList(0, 2), Collections::sort);
+        assertIsolated(Arrays.asList(3, 2, 1), Collections::sort);
+    }
+
+    @Test
+    void responseEntityStaysCached() {
+        assertIsolated(
+                ResponseEntity.ok(new ArrayList<>(List.of(1))),
+                response -> requireNonNull(response.getBody()).add(2));
+    }
+
+    @Test
+    void clientsAndCountersAreShared() {
+        contexts.run(context -> {
+            Cache cache = context.getBean(SyncCacheManager.class).getCache("values");
+            for (Object shared : List.of(RestClient.create(), new AtomicInteger(), new ReentrantLock())) {
+                cache.put(1, shared);
+                assertThat(read(cache)).isSameAs(shared);
+
+                cache.put(1, new ArrayList<>(List.of(shared)));
+                assertThat(elementsOf(read(cache))).singleElement().isSameAs(shared);
+                elementsOf(read(cache)).clear();
+                assertThat(elementsOf(read(cache))).hasSize(1);
+            }
+        });
     }
 
     private static Object read(Cache cache) {

@@ -24,6 +24,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.task.TaskDecorator;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Tests cached methods that run on another thread than their caller. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -100,13 +101,15 @@ class LoaderContextTest {
         TENANT.remove();
     }
 
-    /** Lets the call wait for another load, so that it continues on another thread even in local mode. */
+    /** Lets the call wait for another load on an event loop, so that it continues on another thread even in local mode. */
     private static String delayed(ApplicationContext context, int key, Supplier<CompletableFuture<String>> call) {
         SpringCache cache =
                 (SpringCache) requireNonNull(context.getBean(CacheManager.class).getCache("tenants"));
         CacheLookup.Miss<Object> other =
                 (CacheLookup.Miss<Object>) cache.getNativeCache().lookup(key);
-        CompletableFuture<String> result = call.get();
+        CompletableFuture<CompletableFuture<String>> started = new CompletableFuture<>();
+        Schedulers.single().schedule(withTenant(() -> started.complete(call.get())));
+        CompletableFuture<String> result = started.join();
         assertThat(result).isNotDone();
         other.abandon();
         return result.join();

@@ -72,6 +72,16 @@ class Prices {
         return UNDECIDED;
     }
 
+    @Cacheable(STRICT)
+    public CompletableFuture<String> thread(Object key) {
+        return CompletableFuture.completedFuture(Thread.currentThread().getName());
+    }
+
+    @Cacheable(cacheNames = STRICT, sync = true)
+    public CompletableFuture<String> syncThread(Object key) {
+        return thread(key);
+    }
+
     @CachePut(cacheNames = STRICT, key = "#key")
     public Price put(Object key, Price price) {
         return price;

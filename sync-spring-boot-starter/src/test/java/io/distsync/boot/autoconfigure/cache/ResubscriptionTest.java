@@ -11,12 +11,15 @@ import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
@@ -26,16 +29,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.reactivestreams.Publisher;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.core.NestedExceptionUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
 /** Compares asynchronous methods on a near cache with the same methods on Caffeine, which reports a miss at once. */
 @SlowTest
 class ResubscriptionTest {
+
+    private static final String LOCALE = "T(org.springframework.context.i18n.LocaleContextHolder).locale.language";
 
     @EnableCaching
     static class Quotes {
@@ -74,6 +83,46 @@ class ResubscriptionTest {
         public CompletionStage<@Nullable Integer> absent() {
             calls.incrementAndGet();
             return CompletableFuture.completedStage(null);
+        }
+
+        @Cacheable(cacheNames = "quotes", key = LOCALE)
+        public Mono<String> text(int failures) {
+            Locale locale = LocaleContextHolder.getLocale();
+            return Mono.fromSupplier(() -> locale + " " + load(failures));
+        }
+
+        @Cacheable(cacheNames = "quotes", key = LOCALE)
+        public Mono<String> row() {
+            return Mono.just(current());
+        }
+
+        @Cacheable(cacheNames = "quotes", key = LOCALE)
+        public CompletableFuture<String> future() {
+            return CompletableFuture.completedFuture(current());
+        }
+
+        @Cacheable(cacheNames = "quotes", key = LOCALE, sync = true)
+        public CompletableFuture<String> sharedFuture() {
+            return CompletableFuture.completedFuture(current());
+        }
+
+        @CachePut(cacheNames = "quotes", key = LOCALE)
+        public String put() {
+            return current();
+        }
+
+        @CacheEvict(cacheNames = "quotes", key = LOCALE)
+        public String evict() {
+            return "evicted";
+        }
+
+        /** Returns the number of loads after which the given number of further ones has failed. */
+        public int after(int failures) {
+            return loads.get() + failures;
+        }
+
+        private String current() {
+            return LocaleContextHolder.getLocale() + " " + load(0);
         }
 
         private int load(int failures) {
@@ -124,6 +173,43 @@ class ResubscriptionTest {
                 script("stage of null", quotes -> twice(() -> join(quotes.absent()))));
     }
 
+    static Stream<Named<Script>> generatedScripts() {
+        return LongStream.range(0, 10)
+                .mapToObj(seed -> script("seed " + seed, quotes -> {
+                    Random random = new Random(seed);
+                    List<Callable<@Nullable Object>> steps = List.of(
+                            () -> retried(quotes, random.nextInt(3)),
+                            () -> quotes.row().block(BOUND),
+                            () -> join(quotes.future()),
+                            () -> join(quotes.sharedFuture()),
+                            quotes::put,
+                            quotes::evict,
+                            quotes::evict);
+                    List<Locale> locales = List.of(Locale.GERMAN, Locale.FRENCH, Locale.getDefault());
+                    return Stream.generate(
+                                    () -> in(locales.get(random.nextInt(3)), steps.get(random.nextInt(steps.size()))))
+                            .limit(100)
+                            .toList();
+                }));
+    }
+
+    private static @Nullable String retried(Quotes quotes, int failures) {
+        return quotes.text(quotes.after(failures))
+                .retryWhen(Retry.fixedDelay(1, Duration.ofMillis(1)))
+                .block(BOUND);
+    }
+
+    private static Callable<@Nullable Object> in(Locale locale, Callable<@Nullable Object> step) {
+        return () -> {
+            LocaleContextHolder.setLocale(locale);
+            try {
+                return step.call();
+            } finally {
+                LocaleContextHolder.resetLocaleContext();
+            }
+        };
+    }
+
     private static Named<Script> script(String name, Script script) {
         return Named.of(name, script);
     }
@@ -137,7 +223,7 @@ class ResubscriptionTest {
     }
 
     @ParameterizedTest
-    @MethodSource("scripts")
+    @MethodSource({"scripts", "generatedScripts"})
     void resultsAreThoseOfCaffeine(Script script) {
         List<String> expected = run(
                 new ApplicationContextRunner().withBean(CaffeineCacheManager.class, () -> {
@@ -160,6 +246,33 @@ class ResubscriptionTest {
                     quotes -> twice(() -> quotes.mono(0).repeat(1).collectList().block(BOUND));
 
             assertThat(run(node(store), script)).containsExactly("[1, 2]", "[1, 1]", "1 calls, 2 loads");
+        }
+    }
+
+    @Test
+    void delayedRetryKeepsTheKeyOfItsCall() {
+        try (LocalSyncBackend store = LocalSyncBackend.create()) {
+            Script script = quotes -> List.of(
+                    in(Locale.GERMAN, () -> retried(quotes, 1)),
+                    () -> retried(quotes, 0),
+                    in(Locale.GERMAN, () -> retried(quotes, 0)));
+
+            assertThat(run(node(store), script)).startsWith("de 2", Locale.getDefault() + " 3", "de 2");
+        }
+    }
+
+    @Test
+    void subscriptionAfterAnEvictionStoresNothing() {
+        try (LocalSyncBackend store = LocalSyncBackend.create()) {
+            Script script = quotes -> List.of(in(Locale.GERMAN, () -> {
+                Mono<String> old = quotes.row();
+                old.block(BOUND);
+                quotes.evict();
+                old.block(BOUND);
+                return quotes.row().block(BOUND);
+            }));
+
+            assertThat(run(node(store), script)).startsWith("de 2");
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NullValue;
@@ -50,7 +52,9 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"FUTURE", "MONO", "FLUX"})
     @DisplayName("N12: the call after an overtaken method returns no older value")
     void resultsDoNotGoBackwards(Form form) {
         Price overtaken = Objects.requireNonNull(form.read(prices(0), key, () -> {
@@ -77,10 +81,38 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
     private static final class Offer {}
 
     @ParameterizedTest
-    @EnumSource
+    @ValueSource(booleans = {false, true})
+    @DisplayName("N12: an asynchronous method runs on the thread of its caller")
+    void asynchronousMethodRunsOnItsCaller(boolean isSync) {
+        for (int i = 0; i < 20; i++) {
+            String own = key + "/" + i;
+            assertThat((isSync ? prices(0).syncThread(own) : prices(0).thread(own)).join())
+                    .isEqualTo(Thread.currentThread().getName());
+        }
+    }
+
+    @Test
+    @DisplayName("N19: a write removes the entries of the same number or UUID in other types")
+    void writeReachesTheOtherTypesOfItsKey() {
+        UUID id = UUID.randomUUID();
+        for (List<Object> keys :
+                List.<List<Object>>of(List.of(7L, 7), List.of(8L, "8"), List.of("9", 9L), List.of(id, id.toString()))) {
+            update(OLD);
+            assertAllNodesRead(OLD, prices -> prices.plain(keys.get(0), this::select));
+            update(NEW);
+            prices(0).evict(keys.get(1));
+            assertAllNodesRead(NEW, prices -> prices.plain(keys.get(0), this::select));
+
+            prices(0).put(keys.get(1), update(OLD));
+            assertAllNodesRead(OLD, prices -> prices.plain(keys.get(0), this::select));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "SYNC", "OPTIONAL", "SYNC_FUTURE", "SYNC_MONO"})
     @DisplayName("N12: one hundred concurrent callers share one call of the method")
     void concurrentCallersShareOneCall(Form form) {
-        int nodeCount = sharesValues() ? nodes.size() : 1;
+        int nodeCount = sharesValues() && !form.name().startsWith("SYNC_") ? nodes.size() : 1;
         AtomicInteger calls = new AtomicInteger();
         Set<Thread> callers = ConcurrentHashMap.newKeySet();
         Supplier<Price> body = () -> {

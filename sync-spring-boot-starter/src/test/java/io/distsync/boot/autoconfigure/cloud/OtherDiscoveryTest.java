@@ -45,7 +45,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests the load balancer for a service that only another library knows. */
+/** Tests the load balancer for a service that another library knows. */
 @SlowTest
 class OtherDiscoveryTest {
 
@@ -55,6 +55,8 @@ class OtherDiscoveryTest {
     private final Queue<Boolean> lookups = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isDown = new AtomicBoolean();
+
+    private volatile List<ServiceInstance> others = List.of(USERS);
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
             .withInitializer(new LocalModeByDefault())
@@ -73,7 +75,7 @@ class OtherDiscoveryTest {
         if (isDown.get()) {
             throw new IllegalStateException("the other registry is down");
         }
-        return List.of(USERS);
+        return others;
     }
 
     private final class Blocking implements DiscoveryClient {
@@ -178,6 +180,25 @@ class OtherDiscoveryTest {
                     own.close();
 
                     eventually().until(() -> choose(context).equals("none"));
+                });
+    }
+
+    @Test
+    void otherRegistryWinsWhileItHasInstances() {
+        contexts.withBean(Blocking.class, Blocking::new)
+                .withPropertyValues("spring.cloud.loadbalancer.cache.enabled=false")
+                .run(context -> {
+                    SyncRegistry registry = context.getBean(SyncRegistry.class);
+                    registry.register(io.distsync.registry.ServiceInstance.of("users", "10.0.0.7", 80)
+                            .withId("own"));
+                    eventually().until(() -> !registry.instances("users").all().isEmpty());
+                    assertThat(choose(context)).isEqualTo("u");
+                    assertThat(context.getBean(DiscoveryClient.class).getInstances("users"))
+                            .containsExactly(USERS);
+
+                    others = List.of();
+
+                    assertThat(choose(context)).isEqualTo("own");
                 });
     }
 

@@ -4,12 +4,12 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 
-import io.distsync.LoggedEvents;
 import io.distsync.SyncService;
 import io.distsync.backend.Subscription;
 import io.distsync.backend.SyncBackend;
@@ -22,6 +22,8 @@ import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.testsupport.tier.SlowTest;
+import io.distsync.time.TimeSource;
+import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -67,11 +68,6 @@ import org.springframework.context.annotation.Bean;
 /** Tests the registry through Spring Cloud's interfaces. A second node registers the instances. */
 @SlowTest
 class SpringCloudTest {
-
-    private static final String REPLACED = "sync.registry.metadata_replaced";
-
-    @RegisterExtension
-    final LoggedEvents logged = new LoggedEvents();
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final SyncService otherNode = SyncService.using(store);
@@ -135,31 +131,62 @@ class SpringCloudTest {
     }
 
     @Test
-    void weightInTheMetadataIsReportedOnceUntilTheInstanceHasIt() {
-        ApplicationContextRunner provider = contexts.withPropertyValues(
-                "sync.registry.register=true", "spring.application.name=orders", "sync.registry.metadata.weight=9");
-        provider.withPropertyValues("sync.registry.weight=9", "sync.registry.metadata.zone=eu-1")
-                .run(context -> choose(context, "orders", 1));
-        provider.withPropertyValues("sync.registry.discovery.enabled=false").run(context -> {});
-        assertThat(logged.of(REPLACED)).isEmpty();
+    void metadataSetsTheWeightTheZoneAndThePool() {
+        contexts.withPropertyValues(
+                        "sync.registry.register=true",
+                        "spring.application.name=orders",
+                        "sync.registry.metadata.weight=9",
+                        "sync.registry.metadata.zone=eu-1",
+                        "sync.registry.metadata.pool=blue")
+                .run(context -> {
+                    assertThat(context.getBean(DiscoveryClient.class)
+                                    .getInstances("orders")
+                                    .get(0)
+                                    .getMetadata())
+                            .isEqualTo(Map.of("weight", "9", "zone", "eu-1", "pool", "blue"));
+                    assertThat(registry.fetch("orders").all())
+                            .extracting(ServiceInstance::weight, ServiceInstance::zone, ServiceInstance::pool)
+                            .containsExactly(tuple(9, "eu-1", "blue"));
+                });
+    }
 
-        provider.run(context -> {
-            assertThat(logged.of(REPLACED)).hasSize(1);
-            assertThat(context.getBean(DiscoveryClient.class).getInstances("orders"))
-                    .singleElement()
-                    .satisfies(instance -> assertThat(instance.getMetadata()).containsEntry("weight", "1"));
-        });
-
-        assertThat(logged.of(REPLACED)).singleElement().asString().contains("'orders'", "sync.registry.weight");
+    @ParameterizedTest
+    @ValueSource(strings = {"weight", "zone", "pool"})
+    void contradictionInTheMetadataFailsTheStart(String name) {
+        contexts.withPropertyValues(
+                        "sync.registry.register=true",
+                        "spring.application.name=orders",
+                        "sync.registry." + name + "=1",
+                        "sync.registry.metadata." + name + "=9")
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("agree with sync.registry." + name));
     }
 
     @Test
-    void callerReportsTheMetadataOfAProviderWithoutSpringCloud() {
+    void callerReceivesTheWeightInTheMetadataOfAProvider() {
         registry.register(ServiceInstance.of("orders", "10.0.0.7", 8080).withMetadata(Map.of("weight", "9")));
 
-        contexts.run(context -> choose(context, "orders", 2));
+        contexts.run(context -> assertThat(context.getBean(DiscoveryClient.class)
+                        .getInstances("orders")
+                        .get(0)
+                        .getMetadata())
+                .containsEntry("weight", "9"));
+    }
 
-        assertThat(logged.of(REPLACED)).hasSize(1);
+    @Test
+    void listsTheServicesOfTheStoreWithinThirtySeconds() {
+        VirtualTime time = new VirtualTime();
+        Registration orders = register("a", 1, "");
+        contexts.withBean(TimeSource.class, () -> time).run(context -> {
+            DiscoveryClient client = context.getBean(DiscoveryClient.class);
+            assertThat(client.getServices()).containsExactly("orders");
+
+            orders.close();
+            registry.register(ServiceInstance.of("My Users", "10.0.0.8", 8080));
+            time.advance(Duration.ofSeconds(30));
+
+            assertThat(client.getServices()).containsExactly("My Users");
+        });
     }
 
     @Test
@@ -311,7 +338,7 @@ class SpringCloudTest {
                         .timeout(Duration.ofMillis(50))
                         .build();
                 SyncRegistry unread = SyncRegistry.using(service)) {
-            CloudInstances instances = new CloudInstances(unread);
+            CloudInstances instances = new CloudInstances(unread, TimeSource.system(), () -> true);
             List<Runnable> reads = new ArrayList<>();
             SyncDiscoveryClient client = new SyncDiscoveryClient(instances);
 

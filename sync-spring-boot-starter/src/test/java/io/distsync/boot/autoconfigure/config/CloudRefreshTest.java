@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -23,11 +24,14 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 
 @FullBuildTest
 @ExtendWith(OutputCaptureExtension.class)
 class CloudRefreshTest extends ConfigApplications {
+
+    private static final String EVENTS = "--sync.config.publish-event=true";
 
     @ConfigurationProperties("pool")
     static class MutablePool {
@@ -42,6 +46,30 @@ class CloudRefreshTest extends ConfigApplications {
         public void setName(String name) {
             this.name = name;
             assigned.add(name);
+        }
+    }
+
+    static class Mailer {
+
+        private volatile @Nullable String sender;
+
+        public @Nullable String getSender() {
+            return sender;
+        }
+
+        public void setSender(@Nullable String sender) {
+            this.sender = sender;
+        }
+    }
+
+    static class Unrelated {
+
+        @Bean
+        @ConfigurationProperties("mailer")
+        Mailer mailer() {
+            Mailer mailer = new Mailer();
+            mailer.setSender("shop");
+            return mailer;
         }
     }
 
@@ -78,7 +106,8 @@ class CloudRefreshTest extends ConfigApplications {
         App app = start(
                 application(Cloud.class, Scoped.class),
                 "--sync.config.refresh-scope=true",
-                "--sync.config.refresh-jitter=10ms");
+                "--sync.config.refresh-jitter=10ms",
+                EVENTS);
         assertThat(app.bean(Scoped.class).name()).isEqualTo("none");
 
         app.set("pool.name=new");
@@ -90,24 +119,23 @@ class CloudRefreshTest extends ConfigApplications {
     }
 
     @Test
-    void onlyAChangeOfItsOwnPropertiesResetsABean(CapturedOutput output) {
-        App app = start(application(Cloud.class), "--pool.name=n${pool.max-connections:1}");
+    void onlyAChangeOfItsOwnPropertiesResetsABean() {
+        App app = start(application(Cloud.class, Unrelated.class), EVENTS, "--pool.name=n${pool.max-connections:1}");
         MutablePool pool = app.bean(MutablePool.class);
 
         publish(app, "logging.level.unrelated=warn");
         assertThat(pool.assigned).containsExactly("n1");
-        assertThat(output).doesNotContain("Spring Cloud has rebound");
 
         publish(app, "pool.max-connections=2");
         publish(app, "pool.max-connections=3");
         assertThat(pool.name).isEqualTo("n3");
-        assertThat(output).containsOnlyOnce("Spring Cloud has rebound").contains("MutablePool", "LiveProperties");
+        assertThat(app.bean(Mailer.class).getSender()).isEqualTo("shop");
     }
 
     @Test
     void changeBackToTheValueBeforeARefreshIsBound() throws IOException {
         file("application.yaml", "spring.config.import: 'optional:sync:'", "pool.name: first");
-        App app = start(application(Cloud.class));
+        App app = start(application(Cloud.class), EVENTS);
         file("application.yaml", "spring.config.import: 'optional:sync:'", "pool.name: second");
         app.bean(ContextRefresher.class).refresh();
         assertThat(app.bean(MutablePool.class).name).isEqualTo("second");
@@ -126,10 +154,9 @@ class CloudRefreshTest extends ConfigApplications {
     }
 
     @Test
-    void eventCanBeSwitchedOff() {
+    void noBeanIsReboundByDefault() {
         App app = start(
                 application(Cloud.class, Scoped.class),
-                "--sync.config.publish-event=false",
                 "--sync.config.refresh-scope=true",
                 "--sync.config.refresh-jitter=0s");
         assertThat(app.bean(Scoped.class).name()).isEqualTo("none");

@@ -7,18 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Spring Boot lets a later import beat an earlier one, but the store beats all imports of its list. */
+/** A later import beats an earlier one, as Spring Boot defines it. */
 @SlowTest
-@ExtendWith(OutputCaptureExtension.class)
 class ImportOrderTest extends ConfigApplications {
-
-    private static final String WARNING = "is imported after";
 
     @BeforeEach
     void writeFiles() throws IOException {
@@ -30,34 +24,32 @@ class ImportOrderTest extends ConfigApplications {
 
     @ParameterizedTest
     @ValueSource(strings = {"override.properties", "optional:nesting.properties", "configtree:%s/tree/"})
-    void storedValueThatBeatsALaterImportIsReportedOnce(String later, CapturedOutput output) throws IOException {
+    void laterImportBeatsTheStore(String later) throws IOException {
         file(
                 "application.properties",
                 "spring.config.import=optional:sync:," + later.replace("%s", directory.toString()));
-        App app = start(application());
-        app.set("pool.hosts=a", "pool.max-connections=7");
-        assertThat(output).doesNotContain(WARNING);
+        file("application-prod.properties", "pool.hosts=profile");
+        App app = start(application(), "--spring.profiles.active=prod");
 
-        app.set("pool.name=stored");
-        app.set("pool.name=again");
+        app.set("pool.name=stored", "pool.hosts=a");
 
-        assertThat(app.pool().name()).isEqualTo("again");
-        assertThat(output).containsOnlyOnce(WARNING).contains("'pool.name'", "spring.config.additional-location");
+        assertThat(app.pool().name()).isEqualTo("file");
+        assertThat(app.context().getEnvironment().getProperty("pool.name")).isEqualTo("file");
+        assertThat(app.pool().hosts()).containsExactly("a");
     }
 
     @Test
-    void listThatEndsWithTheStoreIsSilent(CapturedOutput output) throws IOException {
+    void storeBeatsAnEarlierImport() throws IOException {
         file("application.properties", "spring.config.import=override.properties,optional:sync:", "pool.hosts=a");
         App app = start(application());
 
         app.set("pool.name=stored", "pool.hosts=b");
 
         assertThat(app.pool().name()).isEqualTo("stored");
-        assertThat(output).doesNotContain(WARNING);
     }
 
     @Test
-    void additionalLocationBeatsTheStore(CapturedOutput output) throws IOException {
+    void additionalLocationBeatsTheStore() throws IOException {
         file("application.properties", "spring.config.import=optional:sync:");
         App app = start(
                 application(),
@@ -67,6 +59,5 @@ class ImportOrderTest extends ConfigApplications {
         app.set("pool.name=stored");
 
         assertThat(app.pool().name()).isEqualTo("file");
-        assertThat(output).doesNotContain(WARNING);
     }
 }

@@ -23,6 +23,7 @@ import org.springframework.context.event.EventListener;
 class LogLevelsTest extends ConfigApplications {
 
     private static final String IMPORT = "--spring.config.import=sync:";
+    private static final String EVENTS = "--sync.config.publish-event=true";
     private static final LoggingSystem LOGGING = LoggingSystem.get(LogLevelsTest.class.getClassLoader());
 
     private final String a = "a" + UUID.randomUUID();
@@ -71,8 +72,21 @@ class LogLevelsTest extends ConfigApplications {
     }
 
     @Test
+    void storedLevelBeatsAGroupInTheFile() {
+        App app =
+                start(application().properties("logging.group.shop=" + a + "," + b, "logging.level.shop=warn"), IMPORT);
+
+        app.set("logging.level." + a + "=debug");
+        assertThat(level(a)).isEqualTo(LogLevel.DEBUG);
+        assertThat(level(b)).isEqualTo(LogLevel.WARN);
+
+        app.write(app.change("default").rollBackTo(0));
+        assertThat(level(a)).isEqualTo(LogLevel.WARN);
+    }
+
+    @Test
     void changeKeepsALevelThatAnOperatorHasSetOnThisNode() {
-        App app = start(application(ChangedKeys.class), IMPORT);
+        App app = start(application(ChangedKeys.class), IMPORT, EVENTS);
         setAndAwaitListeners(app, "logging.level." + a, "debug");
         LOGGING.setLogLevel(a, LogLevel.TRACE);
 
@@ -125,7 +139,7 @@ class LogLevelsTest extends ConfigApplications {
 
     @Test
     void lateListenerOfSpringCloudDoesNotUndoAReset() {
-        App app = start(application(SlowRebinder.class), IMPORT);
+        App app = start(application(SlowRebinder.class), IMPORT, EVENTS);
         app.bean(SlowRebinder.class).action = () -> {
             app.write(app.change("default").rollBackTo(0));
             LOGGING.setLogLevel(a, LogLevel.DEBUG);

@@ -19,12 +19,15 @@ import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -211,6 +214,28 @@ class RedisImportTest extends ConfigApplications {
         };
         return on(server.port())
                 .initializers(context -> context.getBeanFactory().registerSingleton("details", details));
+    }
+
+    @Test
+    @FullBuildTest
+    void optionalImportWaitsForASlowStore() {
+        start(on(server.port()), IMPORT).set("pool.max-connections=20");
+        try (FaultProxy proxy = FaultProxy.to(server.port())) {
+            proxy.delay(Duration.ofMillis(400));
+
+            App app = start(on(proxy.port()), OPTIONAL, "--sync.config.import-timeout=");
+
+            assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(20);
+            stopApplications();
+        }
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    void optionalImportDoesNotWaitForARefusedConnection() {
+        App app = start(on(Ports.free()), OPTIONAL, "--sync.config.import-timeout=10m");
+
+        assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(10);
     }
 
     @Test

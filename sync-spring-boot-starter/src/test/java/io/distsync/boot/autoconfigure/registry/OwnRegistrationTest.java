@@ -10,6 +10,7 @@ import io.distsync.boot.SyncOwnRegistration;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.registry.InstanceStatus;
+import io.distsync.registry.Registration;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.testsupport.tier.ServerTest;
@@ -21,19 +22,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.Banner;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -53,6 +52,8 @@ class OwnRegistrationTest {
             .withBean(SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName(""))
             .withPropertyValues("sync.registry.register=true", "spring.application.name=orders");
 
+    private Runnable runner = () -> {};
+
     @AfterEach
     void close() {
         registry.close();
@@ -64,15 +65,53 @@ class OwnRegistrationTest {
         return registry.fetch("orders").all();
     }
 
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void instanceThatRefusesTrafficStaysAvailableAndWarns(CapturedOutput output) {
-        contexts.withBean(ApplicationAvailabilityBean.class).run(context -> {
-            AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+    private void awaitStatus(InstanceStatus expected) {
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(orders()).extracting(ServiceInstance::status).containsExactly(expected));
+    }
 
-            eventually().untilAsserted(() -> assertThat(output).contains("sync.registry.health-check.path"));
-            assertThat(orders()).extracting(ServiceInstance::status).containsExactly(InstanceStatus.UP);
+    @Test
+    void registrationFollowsTheReadiness() {
+        contexts.run(context -> {
+            AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+            awaitStatus(InstanceStatus.DOWN);
+
+            AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+            awaitStatus(InstanceStatus.UP);
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DOWN", "DRAINING"})
+    void readinessKeepsTheStatusOfTheApplication(InstanceStatus own) {
+        contexts.run(context -> {
+            Registration registration =
+                    context.getBean(SyncOwnRegistration.class).current();
+            AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+            registration.update(instance -> instance.withStatus(own));
+            AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+            registration.update(instance -> instance.withWeight(2));
+
+            assertThat(orders()).singleElement().returns(own, ServiceInstance::status);
+        });
+    }
+
+    @Test
+    void instanceIsDownWhileItsRunnersRun() {
+        runner = () -> assertThat(orders()).singleElement().returns(InstanceStatus.DOWN, ServiceInstance::status);
+
+        try (ConfigurableApplicationContext context = start()) {
+            assertThat(context.isRunning()).isTrue();
+            awaitStatus(InstanceStatus.UP);
+        }
+    }
+
+    @Test
+    void readinessTimeoutSparesASlowRunner() {
+        runner = () -> awaitStatus(InstanceStatus.UP);
+
+        start("--sync.lifecycle.readiness-timeout=10ms").close();
     }
 
     @Test
@@ -241,9 +280,11 @@ class OwnRegistrationTest {
     private ConfigurableApplicationContext start(String... arguments) {
         return new SpringApplicationBuilder(Web.class)
                 .bannerMode(Banner.Mode.OFF)
-                .initializers(context -> ((GenericApplicationContext) context)
-                        .registerBean(
-                                SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName("")))
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean(
+                            SyncBackend.class, () -> store, definition -> definition.setDestroyMethodName(""));
+                    context.registerBean(CommandLineRunner.class, () -> unused -> runner.run());
+                })
                 .run(Stream.concat(
                                 Stream.of(
                                         "--server.port=0",

@@ -28,6 +28,7 @@ import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.event.SyncEventAutoConfiguration;
+import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
 import io.distsync.election.ElectionView;
 import io.distsync.election.SyncElections;
 import io.distsync.event.EventStore;
@@ -481,6 +482,26 @@ class LoadGateTest {
         assertThat(readiness(start(DenyList.class, "sync.lifecycle.load-wait=100ms")))
                 .isEqualTo(REFUSING_TRAFFIC);
     }
+
+    @Test
+    void readinessTimeoutDoesNotOfferAnInstanceThatStillLoads() {
+        var context = run(application(DenyList.class)
+                .sources(Registering.class)
+                .properties(
+                        "sync.lifecycle.readiness-timeout=0s",
+                        "sync.registry.register=true",
+                        "spring.application.name=orders"));
+        SyncRegistry registry = context.getBean(SyncRegistry.class);
+        assertThat(registry.fetch("orders").all()).hasSize(1);
+        assertThat(registry.fetch("orders").available()).isEmpty();
+
+        calls.allowAll();
+
+        eventually().until(() -> !registry.fetch("orders").available().isEmpty());
+    }
+
+    @ImportAutoConfiguration(SyncRegistrationAutoConfiguration.class)
+    static class Registering {}
 
     @Test
     void stallTimeoutOfZeroTurnsTheWaitOff() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertySourceInfo;
 import org.springframework.core.env.MapPropertySource;
@@ -43,12 +44,20 @@ final class DocumentSource extends MapPropertySource implements PropertySourceIn
 
     /** @param wrapper the wrapper through which the source passes its values */
     static DocumentSource of(
-            String name, ConfigDocument document, KeyRule keys, EarlyReads earlyReads, @Nullable Wrapper wrapper) {
+            String name,
+            ConfigDocument document,
+            KeyRule keys,
+            Predicate<String> isOverridden,
+            EarlyReads earlyReads,
+            @Nullable Wrapper wrapper) {
         Content content =
                 new Content(document, new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>(), earlyReads);
         document.values().forEach((key, value) -> {
             if (!keys.allows(KeyRule.name(key))) {
                 content.ignoredKeys().add(key);
+                return;
+            }
+            if (isOverridden.test(key)) {
                 return;
             }
             content.allowed().put(key, value);

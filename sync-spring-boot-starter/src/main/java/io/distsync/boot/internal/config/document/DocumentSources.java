@@ -6,10 +6,12 @@ import io.distsync.config.ConfigSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -32,6 +34,7 @@ public final class DocumentSources {
     public static final String PREFIX = "sync:";
 
     private final String marker;
+    private final List<String> laterImports;
     private final String namePrefix;
     private final KeyRule keys;
     private final EarlyReads earlyReads;
@@ -49,15 +52,18 @@ public final class DocumentSources {
     private MutablePropertySources environment;
     private volatile ConfigSnapshot installed;
 
+    /** @param laterImports the names of the sources below the marker that beat the documents */
     public DocumentSources(
             MutablePropertySources environment,
             String marker,
+            List<String> laterImports,
             EarlyReads earlyReads,
             String application,
             KeyRule keys,
             ConfigSnapshot initial) {
         this.environment = environment;
         this.marker = marker;
+        this.laterImports = laterImports;
         this.earlyReads = earlyReads;
         this.namePrefix = PREFIX + application + "/";
         this.keys = keys;
@@ -183,7 +189,7 @@ public final class DocumentSources {
         return List.copyOf(all);
     }
 
-    /** Returns the keys of a document that an earlier source of the preview defines, with that source's name. */
+    /** Returns the keys of a document that an earlier source of the preview or a later import defines, with that source's name. */
     public Map<String, String> overridden(ConfigDocument document, Iterable<ConfigurationPropertySource> preview) {
         List<KeyLookup> lookups =
                 document.values().keySet().stream().map(KeyLookup::of).toList();
@@ -200,7 +206,25 @@ public final class DocumentSources {
                 });
             }
         }
+        Function<String, Optional<String>> later = laterImports();
+        document.values()
+                .keySet()
+                .forEach(key -> later.apply(key).ifPresent(name -> overridden.putIfAbsent(key, name)));
         return overridden;
+    }
+
+    /** Returns a function that finds the later import which defines a key. */
+    private Function<String, Optional<String>> laterImports() {
+        Map<String, ConfigurationPropertySource> adapters = new LinkedHashMap<>();
+        for (String name : laterImports) {
+            Optional.ofNullable(environment.get(name))
+                    .map(ConfigurationPropertySource::from)
+                    .ifPresent(adapter -> adapters.put(name, adapter));
+        }
+        return key -> adapters.entrySet().stream()
+                .filter(adapter -> KeyLookup.of(key).isDefinedIn(adapter.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /** The binder takes a whole list from one source, either as indexed keys or as one comma-separated value. */
@@ -240,7 +264,13 @@ public final class DocumentSources {
                 wrappers.getOrDefault(document.profile(), wrappers.get(ConfigDocument.DEFAULT_PROFILE));
         DocumentSource source = recent.get(document.profile());
         if (source == null || !source.isFor(document, wrapper)) {
-            source = DocumentSource.of(namePrefix + document.profile(), document, keys, earlyReads, wrapper);
+            source = DocumentSource.of(
+                    namePrefix + document.profile(),
+                    document,
+                    keys,
+                    laterImports().andThen(Optional::isPresent)::apply,
+                    earlyReads,
+                    wrapper);
             recent.replace(document.profile(), source);
         }
         return source;

@@ -31,6 +31,7 @@ import org.springframework.boot.logging.LoggerGroups;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.MultiValueMap;
 
 /**
@@ -59,6 +60,7 @@ public final class LogLevels {
     private final Set<String> recent = new HashSet<>();
 
     private Settings applied;
+    private Map<String, LogLevel> appliedLevels;
 
     /** The levels of loggers and groups, and the members of each group. A later level overrides an earlier one. */
     public record Settings(Map<String, LogLevel> levels, Map<String, List<String>> groups) {
@@ -88,7 +90,7 @@ public final class LogLevels {
         this.environment = environment;
         this.system = system;
         this.groups = groups;
-        this.applied = read();
+        this.applied = read(ConfigurationPropertySources.get(environment));
         groups.forEach(group -> localGroups.put(group.getName(), group.getMembers()));
         for (LoggerConfiguration logger : loggers(system)) {
             LevelConfiguration level = logger.getLevelConfiguration(ConfigurationScope.DIRECT);
@@ -96,7 +98,8 @@ public final class LogLevels {
                 original.put(logger.getName(), level.getLevel());
             }
         }
-        original.keySet().removeAll(byLogger(applied).keySet());
+        appliedLevels = byLogger(applied.levels(), applied);
+        original.keySet().removeAll(appliedLevels.keySet());
         original.putIfAbsent(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.INFO);
     }
 
@@ -122,10 +125,10 @@ public final class LogLevels {
     }
 
     public synchronized void update() {
-        Settings next = read();
-        Map<String, LogLevel> before = byLogger(applied);
-        Map<String, LogLevel> after = byLogger(next);
-        for (String logger : changed(before, after)) {
+        Settings next = read(ConfigurationPropertySources.get(environment));
+        Map<String, LogLevel> after = byLogger(next.levels(), next);
+        after.putAll(storedLevels(next));
+        for (String logger : changed(appliedLevels, after)) {
             set(logger, after);
             recent.add(logger);
         }
@@ -135,21 +138,40 @@ public final class LogLevels {
         }
         changed(applied.levels(), next.levels()).forEach(name -> describe(name, next));
         applied = next;
+        appliedLevels = after;
+    }
+
+    /**
+     * Returns the level of each logger that a document names, from the first source that names it. If a logger meets its group, Spring Boot
+     * lets the last source win.
+     */
+    private Map<String, LogLevel> storedLevels(Settings all) {
+        Map<String, LogLevel> first = new HashMap<>();
+        Set<String> stored = new HashSet<>();
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            Map<String, LogLevel> own = read(List.of(source)).levels();
+            Map<String, LogLevel> levels = byLogger(own, all);
+            own.keySet().stream().filter(levels::containsKey).forEach(logger -> levels.put(logger, own.get(logger)));
+            levels.forEach(first::putIfAbsent);
+            if (source.getUnderlyingSource() instanceof PropertySource<?> named
+                    && named.getName().startsWith(DocumentSources.PREFIX)) {
+                stored.addAll(levels.keySet());
+            }
+        }
+        first.keySet().retainAll(stored);
+        return first;
     }
 
     /** Sets the recently changed loggers again, after other code may have set them from an older environment. */
     public synchronized void repeat() {
-        Map<String, LogLevel> levels = byLogger(applied);
-        recent.forEach(logger -> set(logger, levels));
+        recent.forEach(logger -> set(logger, appliedLevels));
         recent.clear();
     }
 
     /** Validation has covered the documents. A local source that was added after logging started may be invalid. */
-    private Settings read() {
+    private Settings read(Iterable<ConfigurationPropertySource> sources) {
         return Settings.bind(
-                ConfigurationPropertySources.get(environment),
-                new PropertySourcesPlaceholdersResolver(environment),
-                new IgnoreErrorsBindHandler());
+                sources, new PropertySourcesPlaceholdersResolver(environment), new IgnoreErrorsBindHandler());
     }
 
     private void set(String logger, Map<String, LogLevel> levels) {
@@ -170,9 +192,9 @@ public final class LogLevels {
         }
     }
 
-    private Map<String, LogLevel> byLogger(Settings settings) {
+    private Map<String, LogLevel> byLogger(Map<String, LogLevel> named, Settings settings) {
         Map<String, LogLevel> levels = new HashMap<>();
-        settings.levels().forEach((name, level) -> {
+        named.forEach((name, level) -> {
             List<String> members = members(name, settings);
             for (String logger : members.isEmpty() ? List.of(name) : members) {
                 levels.put(

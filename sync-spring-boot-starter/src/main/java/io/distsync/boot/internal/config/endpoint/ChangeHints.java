@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.BindMethod;
 
@@ -84,8 +85,11 @@ public record ChangeHints(BindingPolicy policy, LiveEnvironment live, boolean re
         return live.types().stream()
                 .filter(type -> !live.follows(type) && !(rebindsBeans && type.method() == BindMethod.JAVA_BEAN))
                 .filter(type -> binds(type, guessed) || (binds(type, keys) && !startedWith(type, bound)))
-                .map(type -> type.prefix() + ": @ConfigurationProperties "
-                        + type.type().getName() + ", which no LiveProperties follows");
+                .map(type -> keys.stream()
+                                .filter(key -> BindingPolicy.covers(type, key))
+                                .sorted()
+                                .collect(Collectors.joining(", "))
+                        + ": @ConfigurationProperties " + type.type().getName() + ", which no LiveProperties follows");
     }
 
     private static ConfigDocument scrambled(ConfigDocument document, Set<String> keys) {

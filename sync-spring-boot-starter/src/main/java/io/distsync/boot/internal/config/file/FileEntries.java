@@ -163,7 +163,7 @@ public final class FileEntries {
         }
     }
 
-    InvalidConfigException problem(int line, String description) {
+    public InvalidConfigException problem(int line, String description) {
         return new InvalidConfigException(List.of(file + ", line " + line + ": " + description));
     }
 

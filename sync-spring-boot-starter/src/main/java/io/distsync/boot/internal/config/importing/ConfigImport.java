@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.config.importing;
 
 import io.distsync.SyncService;
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
@@ -50,8 +51,7 @@ import org.springframework.util.StringUtils;
 public final class ConfigImport {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
-    private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration MANDATORY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String SETTINGS = "sync.config";
     private static final String MAX_VERSIONS = SETTINGS + ".max-versions";
 
@@ -65,7 +65,6 @@ public final class ConfigImport {
     private final @Nullable Codec codec;
     private final DocumentSources sources;
     private final EarlyReads earlyReads;
-    private final LaterImports laterImports;
     private final Optional<StartupRestore> restore;
     private ConfigSnapshot loaded;
     private @Nullable LogLevels logLevels;
@@ -92,11 +91,11 @@ public final class ConfigImport {
                         == ConfigDataNotFoundAction.IGNORE;
         this.codec = codec;
         this.earlyReads = marker.earlyReads();
-        this.laterImports = new LaterImports(environment, marker);
         this.restore = StartupRestore.of(environment);
         this.sources = new DocumentSources(
                 environment.getPropertySources(),
                 marker.getName(),
+                new LaterImports(environment, marker).names(),
                 earlyReads,
                 application,
                 KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
@@ -137,7 +136,6 @@ public final class ConfigImport {
     void install(ConfigSnapshot snapshot) {
         sources.install(snapshot);
         logLevels().ifPresent(LogLevels::update);
-        laterImports.check(snapshot);
     }
 
     /** Rejects the versions that the operator has excluded on this node. */
@@ -166,8 +164,8 @@ public final class ConfigImport {
         Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, checks::problems);
         try {
             loaded = restore.filter(requested -> !startup.hasCompleteRestore())
-                    .flatMap(pending -> pending.read(topic(), backend -> read(backend, MANDATORY_TIMEOUT, reader)))
-                    .orElseGet(() -> read(defaultTimeout(), reader));
+                    .flatMap(pending -> pending.read(topic(), backend -> read(backend, TIMEOUT, reader)))
+                    .orElseGet(() -> read(reader));
         } catch (ImportException e) {
             if (startup.readsOffline()) {
                 throw e;
@@ -261,7 +259,7 @@ public final class ConfigImport {
             startWith(
                     store instanceof SyncService service
                             ? read(service, reader)
-                            : read((SyncBackend) store, timeoutOr(defaultTimeout()), reader));
+                            : read((SyncBackend) store, timeout(), reader));
             caughtUp = true;
             unreachable = false;
             skipReason = null;
@@ -324,8 +322,7 @@ public final class ConfigImport {
     }
 
     private void fallBack(Function<ConfigSnapshot, List<String>> check) {
-        ConfigSnapshot valid =
-                skipReason == null ? read(MANDATORY_TIMEOUT, config -> newest(config, check)) : sources.installed();
+        ConfigSnapshot valid = skipReason == null ? read(config -> newest(config, check)) : sources.installed();
         if (skipReason != null && !causesNoProblem(check).test(valid)) {
             valid = empty(); // The cache file has no history.
         }
@@ -382,12 +379,8 @@ public final class ConfigImport {
         return ConfigSnapshot.empty(sources.profiles());
     }
 
-    private Duration defaultTimeout() {
-        return optional ? OPTIONAL_TIMEOUT : MANDATORY_TIMEOUT;
-    }
-
-    private Duration timeoutOr(Duration defaultTimeout) {
-        return Objects.requireNonNullElse(properties.importTimeout(), defaultTimeout);
+    private Duration timeout() {
+        return Objects.requireNonNullElse(properties.importTimeout(), TIMEOUT);
     }
 
     private <R> R read(SyncBackend backend, Duration timeout, Function<SyncConfig, R> reader) {
@@ -403,14 +396,19 @@ public final class ConfigImport {
 
     private <R> R read(SyncService service, Function<SyncConfig, R> reader) {
         try (SyncConfig config = SyncConfig.builder(service, application).build()) {
-            StartupBackend.awaitResponse(() -> config.snapshot(sources.profiles()), service.timeout());
+            StartupBackend.awaitResponse(
+                    () -> config.snapshot(sources.profiles()),
+                    service.timeout(),
+                    () -> optional
+                            && !startup.readsOffline()
+                            && isRefused(service.backend().info()));
             return reader.apply(config);
         }
     }
 
-    private ConfigSnapshot read(Duration defaultTimeout, Function<SyncConfig, ConfigSnapshot> reader) {
+    private ConfigSnapshot read(Function<SyncConfig, ConfigSnapshot> reader) {
         // The import timeout limits the wait for other processes, not the reading of a copy in memory.
-        Duration timeout = startup.readsOffline() ? MANDATORY_TIMEOUT : timeoutOr(defaultTimeout);
+        Duration timeout = startup.readsOffline() ? TIMEOUT : timeout();
         try {
             return startup.read(topic(), backend -> read(backend, timeout, reader));
         } catch (SyncException | BeansException | UncheckedIOException e) {
@@ -428,6 +426,10 @@ public final class ConfigImport {
                 .flatMap(file -> file.read(sources.profiles()))
                 .filter(snapshot -> versionProblems(snapshot).isEmpty())
                 .orElseGet(this::empty);
+    }
+
+    private static boolean isRefused(BackendInfo store) {
+        return store.unreachableSince() != null && !store.details().containsKey(BackendInfo.MAY_RESPOND);
     }
 
     private static boolean isOutage(RuntimeException failure) {

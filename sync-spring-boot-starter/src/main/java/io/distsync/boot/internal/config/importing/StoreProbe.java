@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Repeats a read in the background until the store responds. The first read of a JVM loads the classes of the driver, the
@@ -14,15 +15,21 @@ import java.util.concurrent.TimeUnit;
  */
 final class StoreProbe {
 
+    private static final long POLL_MILLIS = 100;
     private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Runnable read;
+    private final BooleanSupplier isRefused;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final CompletableFuture<Optional<RuntimeException>> firstFailure = new CompletableFuture<>();
 
-    /** @param read a blocking read with a timeout */
-    StoreProbe(Runnable read) {
+    /**
+     * @param read a blocking read with a timeout
+     * @param isRefused ends the wait early
+     */
+    StoreProbe(Runnable read, BooleanSupplier isRefused) {
         this.read = read;
+        this.isRefused = isRefused;
     }
 
     /** Returns when the store has responded, even with an error. Otherwise, throws the failure of the first read. */
@@ -30,13 +37,28 @@ final class StoreProbe {
         Thread thread = new Thread(this::repeat, "distsync-import-probe");
         thread.setDaemon(true);
         thread.start();
+        watchForRefusal(false);
         wait.awaitWhileIdle(ended, idleLimit);
+        if (ended.isCompletedExceptionally()) {
+            throw new BackendUnavailableException("the connection to the store has failed");
+        }
         if (ended.complete(false)) {
             // The read may wait for a lock that the starting thread holds, such as that of the bean factory.
             firstFailure.completeOnTimeout(Optional.empty(), idleLimit.toNanos() + GRACE_NANOS, TimeUnit.NANOSECONDS);
             firstFailure.join().ifPresent(failure -> {
                 throw failure;
             });
+        }
+    }
+
+    /** A backend does not describe itself atomically, so two descriptions must agree. */
+    private void watchForRefusal(boolean wasRefused) {
+        boolean refused = isRefused.getAsBoolean();
+        if (refused && wasRefused) {
+            ended.completeExceptionally(new IllegalStateException("refused"));
+        } else if (!ended.isDone()) {
+            CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> watchForRefusal(refused));
         }
     }
 

@@ -1,0 +1,131 @@
+package io.distsync.cache;
+
+import io.distsync.internal.recipe.cache.ConstantSearch;
+import io.distsync.internal.value.Classes;
+import io.distsync.internal.value.Fields;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.BitSet;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way in which a {@link ValueCopier} treats the objects of one class.
+ *
+ * @param fields the fields that the classes outside the JDK declare
+ * @param method the {@code clone} method, or the method of a JPA provider that the kind names
+ * @param constructor the canonical constructor of a record, or one that leaves the fields empty
+ */
+record ValueClass(
+        Kind kind,
+        List<Field> fields,
+        @Nullable Method method,
+        @Nullable Constructor<?> constructor) {
+
+    enum Kind {
+        /** A class of the JDK without data of the application, a function, a proxy or an open resource. */
+        OPAQUE,
+        ARRAY,
+        OPTIONAL,
+        /** A date or a bit set. */
+        CLONED,
+        /** A collection or map of the JDK, or one whose own {@code clone} makes it independent. */
+        CONTAINER,
+        /** A collection whose method tells whether it has loaded its elements. */
+        LAZY_CONTAINER,
+        /** A proxy whose method returns its target once it has loaded that. */
+        LAZY_ENTITY,
+        /** An entity, a record or a collection that is copied by its fields, even if it shares some of them. */
+        DATA,
+        /** Any other class. It is shared as a whole if it has an opaque part, because it may be a client or a counter. */
+        PLAIN
+    }
+
+    private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Embeddable", "Document", "Table");
+
+    private static final ClassValue<ValueClass> KNOWN = new ClassValue<>() {
+        @Override
+        protected ValueClass computeValue(Class<?> type) {
+            try {
+                return describe(type);
+            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+                return of(Kind.OPAQUE, null);
+            }
+        }
+    };
+
+    static ValueClass of(Object value) {
+        return KNOWN.get(value.getClass());
+    }
+
+    private static ValueClass of(Kind kind, @Nullable Method method) {
+        return new ValueClass(kind, List.of(), method, null);
+    }
+
+    private static ValueClass describe(Class<?> type) throws ReflectiveOperationException {
+        boolean isContainer = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+        Method clone = Cloneable.class.isAssignableFrom(type) ? publicMethod(type, "clone") : null;
+        if (type.isArray() || type == Optional.class) {
+            return of(type.isArray() ? Kind.ARRAY : Kind.OPTIONAL, null);
+        } else if (Stream.of(Date.class, Calendar.class, BitSet.class).anyMatch(each -> each.isAssignableFrom(type))) {
+            return of(Kind.CLONED, clone);
+        } else if (Classes.isJdk(type)) {
+            return of(isContainer ? Kind.CONTAINER : Kind.OPAQUE, clone);
+        }
+        Method isLoaded =
+                Optional.ofNullable(publicMethod(type, "wasInitialized")).orElse(publicMethod(type, "isInstantiated"));
+        if (isContainer && isLoaded != null) {
+            return of(Kind.LAZY_CONTAINER, isLoaded);
+        } else if (publicMethod(type, "getHibernateLazyInitializer") != null) {
+            return of(Kind.LAZY_ENTITY, type.getMethod("writeReplace"));
+        }
+        List<Field> fields = type.isRecord()
+                ? Fields.ofRecord(type)
+                : Fields.of(type).stream()
+                        .filter(field -> !Classes.isJdk(field.getDeclaringClass()))
+                        .toList();
+        boolean inheritsState = Fields.of(type).stream()
+                .anyMatch(field -> Classes.isJdk(field.getDeclaringClass())
+                        && !(isContainer
+                                && Modifier.isAbstract(field.getDeclaringClass().getModifiers())));
+        if (type.isHidden()
+                || Proxy.isProxyClass(type)
+                || AutoCloseable.class.isAssignableFrom(type)
+                || !fields.stream().allMatch(Field::trySetAccessible)) {
+            return of(Kind.OPAQUE, null);
+        } else if (isContainer && clone != null) {
+            return new ValueClass(
+                    Kind.CONTAINER, Classes.isJdk(clone.getDeclaringClass()) ? fields : List.of(), clone, null);
+        } else if (inheritsState || (!isContainer && ConstantSearch.mayBeUnnamed(type))) {
+            return of(Kind.OPAQUE, null);
+        }
+        Constructor<?> constructor = type.isRecord() ? Classes.canonicalConstructor(type) : Classes.allocator(type);
+        boolean isData = isContainer
+                || type.isRecord()
+                || Stream.of(type.getAnnotations())
+                        .anyMatch(it ->
+                                ENTITY_ANNOTATIONS.contains(it.annotationType().getSimpleName()));
+        return constructor.trySetAccessible()
+                ? new ValueClass(isData ? Kind.DATA : Kind.PLAIN, fields, null, constructor)
+                : of(Kind.OPAQUE, null);
+    }
+
+    private static @Nullable Method publicMethod(Class<?> type, String name) {
+        try {
+            Method method = type.getMethod(name);
+            return method.trySetAccessible() ? method : null;
+        } catch (NoSuchMethodException e) {
+            return null;
+        }
+    }
+}
