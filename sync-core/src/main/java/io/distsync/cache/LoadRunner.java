@@ -85,6 +85,7 @@ final class LoadRunner<V> {
      * Blocks until the caller has joined a load of this node, found a value, or called the loader. It awaits no load of another node, because
      * only another thread could take over if that load failed.
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
     CompletableFuture<Hit<V>> startOnCaller(CacheKey key, Loader<V> loader) {
         requireNoRecursion(key);
         return callers.with(
@@ -219,6 +220,7 @@ final class LoadRunner<V> {
             return result;
         }
 
+        @SuppressWarnings("FutureReturnValueIgnored") // The caller receives the inner future.
         CompletableFuture<CompletableFuture<Hit<V>>> startOnCaller() {
             CompletableFuture<Void> free = new CompletableFuture<>();
             handedOver = free;

@@ -42,7 +42,7 @@ final class NamespaceCheck implements SmartLifecycle, ApplicationListener<Applic
                         .map(JobStatus::name)
                         .collect(Collectors.toSet()));
         claims = watched;
-        var unused = jobs.whenScheduled().thenRun(() -> started.thenRun(watched::renewPeriodically));
+        var unused = jobs.whenScheduled().runAfterBoth(started, watched::renewPeriodically);
     }
 
     /** The package of its main class tells an application without a name from others. */

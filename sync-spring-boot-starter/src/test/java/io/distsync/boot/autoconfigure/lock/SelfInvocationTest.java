@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 @SlowTest
+@SuppressWarnings({"AssignmentExpression", "UnnecessaryMethodReference"}) // The beans show forms of bytecode.
 class SelfInvocationTest {
 
     private final ApplicationContextRunner contexts = new ApplicationContextRunner()
