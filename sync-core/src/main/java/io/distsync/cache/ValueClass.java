@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.text.Format;
 import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Collection;
@@ -16,6 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TimeZone;
+import java.util.concurrent.ConcurrentMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +41,17 @@ record ValueClass(
     enum Kind {
         /** A class of the JDK without data of the application, a function, a proxy or an open resource. */
         OPAQUE,
+        /** A class of the JDK that cannot be copied, but is no sign of a client. */
+        INERT,
         ARRAY,
         OPTIONAL,
-        /** A date or a bit set. */
+        ENTRY,
+        /** A date, a bit set or a format. */
         CLONED,
         /** A collection or map of the JDK, or one whose own {@code clone} makes it independent. */
         CONTAINER,
+        /** An immutable collection of Guava, whose method creates one from other elements. */
+        REBUILT,
         /** A collection whose method tells whether it has loaded its elements. */
         LAZY_CONTAINER,
         /** A proxy whose method returns its target once it has loaded that. */
@@ -52,6 +63,14 @@ record ValueClass(
     }
 
     private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Embeddable", "Document", "Table");
+
+    private static final String GUAVA = "com.google.common.collect.Immutable";
+
+    private static final List<Class<?>> CLONEABLE =
+            List.of(Date.class, Calendar.class, BitSet.class, TimeZone.class, Format.class);
+
+    private static final Pattern INERT = Pattern.compile(
+            "java\\.(time\\..*|nio\\.Heap.*|lang\\.StringB.*|util\\.\\w+SummaryStatistics)|.*\\.jaxp\\.datatype\\..*");
 
     private static final ClassValue<ValueClass> KNOWN = new ClassValue<>() {
         @Override
@@ -77,10 +96,24 @@ record ValueClass(
         Method clone = Cloneable.class.isAssignableFrom(type) ? publicMethod(type, "clone") : null;
         if (type.isArray() || type == Optional.class) {
             return of(type.isArray() ? Kind.ARRAY : Kind.OPTIONAL, null);
-        } else if (Stream.of(Date.class, Calendar.class, BitSet.class).anyMatch(each -> each.isAssignableFrom(type))) {
-            return of(Kind.CLONED, clone);
+        }
+        for (Class<?> base : CLONEABLE) {
+            if (base.isAssignableFrom(type)) {
+                return of(Kind.CLONED, base.getMethod("clone"));
+            }
+        }
+        if (Throwable.class.isAssignableFrom(type)
+                || INERT.matcher(type.getName()).matches()) {
+            return of(Kind.INERT, null);
         } else if (Classes.isJdk(type)) {
-            return of(isContainer ? Kind.CONTAINER : Kind.OPAQUE, clone);
+            return of(
+                    isContainer ? Kind.CONTAINER : Map.Entry.class.isAssignableFrom(type) ? Kind.ENTRY : Kind.OPAQUE,
+                    clone);
+        }
+        for (Class<?> base = type; isContainer && base != null; base = base.getSuperclass()) {
+            if (base.getName().startsWith(GUAVA) && Modifier.isPublic(base.getModifiers())) {
+                return of(Kind.REBUILT, factoryOf(base));
+            }
         }
         Method isLoaded =
                 Optional.ofNullable(publicMethod(type, "wasInitialized")).orElse(publicMethod(type, "isInstantiated"));
@@ -100,7 +133,8 @@ record ValueClass(
                                 && Modifier.isAbstract(field.getDeclaringClass().getModifiers())));
         if (type.isHidden()
                 || Proxy.isProxyClass(type)
-                || AutoCloseable.class.isAssignableFrom(type)
+                || ConcurrentMap.class.isAssignableFrom(type)
+                || (AutoCloseable.class.isAssignableFrom(type) && !(isContainer && clone != null))
                 || !fields.stream().allMatch(Field::trySetAccessible)) {
             return of(Kind.OPAQUE, null);
         } else if (isContainer && clone != null) {
@@ -118,6 +152,15 @@ record ValueClass(
         return constructor.trySetAccessible()
                 ? new ValueClass(isData ? Kind.DATA : Kind.PLAIN, fields, null, constructor)
                 : of(Kind.OPAQUE, null);
+    }
+
+    private static Method factoryOf(Class<?> immutable) throws NoSuchMethodException {
+        for (Class<?> sorted : List.of(SortedMap.class, SortedSet.class)) {
+            if (sorted.isAssignableFrom(immutable)) {
+                return immutable.getMethod("copyOfSorted", sorted);
+            }
+        }
+        return immutable.getMethod("copyOf", Map.class.isAssignableFrom(immutable) ? Map.class : Iterable.class);
     }
 
     private static @Nullable Method publicMethod(Class<?> type, String name) {

@@ -10,12 +10,17 @@ import io.distsync.internal.value.Fields;
 import io.distsync.internal.value.Mutability;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.util.AbstractMap;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,12 +28,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +44,15 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"unchecked", "ReferenceEquality"}) // A copy has the class of its original, or is that original.
 final class ValueCopier {
 
+    /** The fields of deeper objects are copied later, so that a long chain needs no large stack. */
+    private static final int MAX_DEPTH = 100;
+
+    private final Queue<Runnable> postponed = new ArrayDeque<>();
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Boolean> opaque = new IdentityHashMap<>();
     private final ConstantSearch constants = new ConstantSearch(List.of());
     private final @Nullable List<@Nullable Object> leaves;
+    private int depth;
 
     private ValueCopier(@Nullable List<@Nullable Object> leaves) {
         this.leaves = leaves;
@@ -47,15 +60,15 @@ final class ValueCopier {
 
     /** Returns a copy, or the value itself if it has nothing to copy. */
     static <V> V copyOf(V value) {
-        return (V) Objects.requireNonNull(new ValueCopier(null).copy(value));
+        return (V) new ValueCopier(null).copyAll(value);
     }
 
     /** Returns whether two values have the same data, and share the same other parts. */
     static boolean isSame(Object first, Object second) {
         List<@Nullable Object> ofFirst = new ArrayList<>();
         List<@Nullable Object> ofSecond = new ArrayList<>();
-        new ValueCopier(ofFirst).copy(first);
-        new ValueCopier(ofSecond).copy(second);
+        new ValueCopier(ofFirst).copyAll(first);
+        new ValueCopier(ofSecond).copyAll(second);
         return ofFirst.equals(ofSecond);
     }
 
@@ -70,6 +83,14 @@ final class ValueCopier {
         public int hashCode() {
             return System.identityHashCode(part);
         }
+    }
+
+    private Object copyAll(Object value) {
+        Object copy = Objects.requireNonNull(copy(value));
+        while (!postponed.isEmpty()) {
+            postponed.remove().run();
+        }
+        return copy;
     }
 
     private @Nullable Object copy(@Nullable Object original) {
@@ -106,7 +127,15 @@ final class ValueCopier {
 
     private @Nullable Object copy(Object original, ValueClass type) throws ReflectiveOperationException {
         return switch (type.kind()) {
-            case OPAQUE -> share(original);
+            case OPAQUE, INERT -> share(original);
+            case ENTRY -> {
+                Map.Entry<?, ?> entry = (Map.Entry<?, ?>) original;
+                Map.Entry<?, ?> copy = new AbstractMap.SimpleEntry<>(copy(entry.getKey()), copy(entry.getValue()));
+                yield original instanceof AbstractMap.SimpleImmutableEntry
+                        ? new AbstractMap.SimpleImmutableEntry<>(copy)
+                        : copy;
+            }
+            case REBUILT -> rebuild(original, type);
             case ARRAY -> copyArray(original);
             case OPTIONAL -> ((Optional<?>) original).map(this::copy);
             case CLONED -> leaf(remember(original, call(type, original)), original);
@@ -134,30 +163,39 @@ final class ValueCopier {
     }
 
     /** The search ends at an entity, whose copy shares such parts. */
-    private boolean hasOpaquePart(@Nullable Object part) {
-        if (part == null || isImmutable(part)) {
-            return false;
+    private boolean hasOpaquePart(Object root) {
+        Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        Queue<Object> open = new ArrayDeque<>(List.of(root));
+        for (Object part = open.poll(); part != null; part = open.poll()) {
+            Boolean known = opaque.get(part);
+            if (Boolean.FALSE.equals(known) || isImmutable(part) || !visited.add(part)) {
+                continue;
+            } else if (known != null
+                    || part instanceof ConcurrentMap
+                    || ValueClass.of(part).kind() == Kind.OPAQUE) {
+                opaque.put(root, true);
+                return true;
+            }
+            partsOf(part).filter(Objects::nonNull).forEach(open::add);
         }
-        Boolean known = opaque.putIfAbsent(part, false);
-        if (known != null) {
-            return known;
-        }
-        ValueClass type = ValueClass.of(part);
-        Stream<?> parts = switch (type.kind()) {
-            case OPTIONAL -> ((Optional<?>) part).stream();
-            case ARRAY -> part instanceof Object[] array ? Stream.of(array) : Stream.empty();
-            case CONTAINER -> (part instanceof Map<?, ?> map ? map.values() : Containers.elements(part)).stream();
+        visited.forEach(part -> opaque.put(part, false));
+        return false;
+    }
+
+    private Stream<?> partsOf(Object whole) {
+        ValueClass type = ValueClass.of(whole);
+        return switch (type.kind()) {
+            case OPTIONAL -> ((Optional<?>) whole).stream();
+            case ARRAY -> whole instanceof Object[] array ? Stream.of(array) : Stream.empty();
+            case CONTAINER -> (whole instanceof Map<?, ?> map ? map.values() : Containers.elements(whole)).stream();
             case PLAIN ->
-                constants.fieldOf(part) != null
+                constants.fieldOf(whole) != null
                         ? Stream.empty()
                         : type.fields().stream()
                                 .filter(field -> !Fields.isTransient(field))
-                                .map(field -> Fields.read(field, part));
+                                .map(field -> Fields.read(field, whole));
             default -> Stream.empty();
         };
-        boolean found = type.kind() == Kind.OPAQUE || parts.anyMatch(this::hasOpaquePart);
-        opaque.put(part, found);
-        return found;
     }
 
     private Object copyArray(Object original) {
@@ -179,13 +217,21 @@ final class ValueCopier {
         return declared.isInstance(copy) ? copy : original;
     }
 
+    /** A record is shared if its constructor would transform the components once more. */
     private Object copyRecord(Object original, ValueClass type) throws ReflectiveOperationException {
-        @Nullable Object[] components = new Object[type.fields().size()];
-        for (int i = 0; i < components.length; i++) {
-            Field field = type.fields().get(i);
-            components[i] = copyAs(field.getType(), Fields.read(field, original));
+        @Nullable
+        Object[] components = type.fields().stream()
+                .map(field -> copyAs(field.getType(), Fields.read(field, original)))
+                .toArray();
+        try {
+            Object copy = Objects.requireNonNull(type.constructor()).newInstance(components);
+            Object[] received = type.fields().stream()
+                    .map(field -> Fields.read(field, copy))
+                    .toArray();
+            return remember(original, Arrays.deepEquals(components, received) ? copy : original);
+        } catch (InvocationTargetException rejected) {
+            return remember(original, original);
         }
-        return remember(original, Objects.requireNonNull(type.constructor()).newInstance(components));
     }
 
     private Object copyObject(Object original, ValueClass type) throws ReflectiveOperationException {
@@ -194,22 +240,62 @@ final class ValueCopier {
         for (Field field : type.fields()) { // A set in a cycle may ask for the hash code before the copy is complete.
             field.set(copy, Fields.read(field, original));
         }
+        if (depth >= MAX_DEPTH && !Containers.isContainer(original.getClass())) {
+            postponed.add(() -> copyFields(original, copy, type));
+            return copy;
+        }
+        depth++;
         copyFields(original, copy, type);
-        return copy;
+        depth--;
+        Set<?> hashed = copy instanceof Map<?, ?> map ? map.keySet() : copy instanceof Set<?> set ? set : Set.of();
+        return hashed.stream().allMatch(hashed::contains)
+                ? copy
+                : remember(original, original); // A key without equals has moved.
     }
 
     /** The transient fields of an entity tie it to its session, and those of a collection hold its contents or its views. */
-    private void copyFields(Object original, Object copy, ValueClass type) throws ReflectiveOperationException {
+    private void copyFields(Object original, Object copy, ValueClass type) {
+        boolean isContainer = Containers.isContainer(original.getClass());
         for (Field field : type.fields()) {
             Object content = Fields.read(field, original);
-            if (!Fields.isTransient(field)) {
-                field.set(copy, copyAs(field.getType(), content));
-            } else if (Containers.isContainer(original.getClass())
-                    || (content != null && Containers.isContainer(content.getClass()))) {
-                boolean isView = !Fields.isFinal(field) && content != null && isView(content);
-                field.set(copy, isView ? null : copyAs(field.getType(), content));
+            Object copied;
+            if (content == null
+                    || (isContainer && Fields.isTransient(field) && !Fields.isFinal(field) && isView(content))) {
+                copied = null;
+            } else if (Fields.isTransient(field)
+                    && type.kind() == Kind.DATA
+                    && !isContainer
+                    && !Containers.isContainer(content.getClass())) {
+                copied = copies.getOrDefault(content, content);
+            } else {
+                copied = copyAs(field.getType(), content);
+            }
+            try {
+                field.set(copy, copied);
+            } catch (IllegalAccessException e) {
+                throw new IllegalArgumentException("cannot copy " + field, e);
             }
         }
+    }
+
+    private Object rebuild(Object original, ValueClass type) throws ReflectiveOperationException {
+        Object copy = fill(original, standIn(original));
+        Iterator<?> copied = itemsOf(copy).iterator();
+        boolean isUnchanged = itemsOf(original).stream().allMatch(item -> item == copied.next());
+        return remember(
+                original,
+                isUnchanged ? original : Objects.requireNonNull(type.method()).invoke(null, copy));
+    }
+
+    /** Returns the elements, or the keys and values in turn. */
+    private static List<@Nullable Object> itemsOf(Object container) {
+        List<@Nullable Object> items = new ArrayList<>();
+        if (container instanceof Map<?, ?> map) {
+            map.forEach((key, value) -> Collections.addAll(items, key, value));
+        } else {
+            items.addAll((Collection<?>) container);
+        }
+        return items;
     }
 
     private static boolean isView(Object content) {
@@ -221,14 +307,27 @@ final class ValueCopier {
     }
 
     private Object copyContainer(Object original, ValueClass type) throws ReflectiveOperationException {
-        if (original instanceof BlockingQueue) {
+        if (original instanceof BlockingQueue
+                || (original instanceof Queue
+                        && !Modifier.isPublic(original.getClass().getModifiers()))) {
             return Objects.requireNonNull(share(original));
         } else if (type.method() != null) {
             Object clone = remember(original, call(type, original));
             copyFields(original, clone, type);
-            return refill(clone);
+            refill(clone);
+            copyFields(original, clone, type); // An overridden add method may have counted.
+            return clone;
         }
         Object wrapped = JdkCollections.unwrap(original);
+        if (original instanceof Set
+                && wrapped instanceof Map
+                && original.getClass().getSimpleName().equals("SetFromMap")) {
+            Map<Object, Boolean> backing = (Map<Object, Boolean>) copyAs(Map.class, wrapped);
+            if (backing != null && backing != wrapped) {
+                backing.clear();
+                return fill(original, Collections.newSetFromMap(backing));
+            }
+        }
         boolean isSameKind = wrapped != original && (original instanceof Map) == (wrapped instanceof Map);
         Object copy = isSameKind ? Objects.requireNonNull(copy(wrapped)) : fill(original, emptyLike(original));
         return remember(original, JdkCollections.isUnmodifiable(original) ? JdkCollections.unmodifiable(copy) : copy);
@@ -237,6 +336,8 @@ final class ValueCopier {
     private static Object emptyLike(Object original) throws ReflectiveOperationException {
         if (original instanceof PriorityQueue<?> queue) {
             return new PriorityQueue<>(queue.comparator());
+        } else if (original instanceof ConcurrentHashMap.KeySetView) {
+            return ConcurrentHashMap.newKeySet();
         }
         return Modifier.isPublic(original.getClass().getModifiers())
                         && original.getClass().getEnclosingClass() == null
@@ -269,13 +370,8 @@ final class ValueCopier {
     }
 
     /** Replaces the contents of a clone, and leaves it alone if they are all immutable. */
-    private Object refill(Object clone) {
-        List<@Nullable Object> items = new ArrayList<>();
-        if (clone instanceof Map<?, ?> map) {
-            map.forEach((key, value) -> Collections.addAll(items, key, value));
-        } else {
-            items.addAll((Collection<?>) clone);
-        }
+    private void refill(Object clone) {
+        List<@Nullable Object> items = itemsOf(clone);
         leaf(null, items.size());
         boolean differs = false;
         for (int i = 0; i < items.size(); i++) {
@@ -291,6 +387,5 @@ final class ValueCopier {
             ((Collection<?>) clone).clear();
             ((Collection<@Nullable Object>) clone).addAll(items);
         }
-        return clone;
     }
 }

@@ -13,7 +13,9 @@ import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
@@ -69,6 +71,18 @@ class JdbcImportTest {
 
         assertThatThrownBy(() -> read(dataSourceProperties().withProperty("spring.datasource.username", user)))
                 .hasMessageContaining("lacks privileges");
+    }
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
+    void optionalImportDoesNotWaitForARefusedConnection() {
+        try (ConfigurableApplicationContext context = application()
+                .properties("spring.config.import=optional:sync:")
+                .run(
+                        "--sync.config.import-timeout=10m",
+                        "--spring.datasource.url=jdbc:postgresql://127.0.0.1:" + Ports.free() + "/unused")) {
+            assertThat(context.getEnvironment().getProperty("motto")).isNull();
+        }
     }
 
     @Test

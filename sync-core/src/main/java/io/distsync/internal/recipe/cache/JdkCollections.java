@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdkCollections {
 
     private static final Pattern WRAPPER =
-            Pattern.compile("java\\.util\\.Collections\\$(Unmodifiable|Synchronized|Checked).*");
+            Pattern.compile("java\\.util\\.Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap).*");
     private static final Pattern UNMODIFIABLE = Pattern.compile(
             "java\\.util\\.(ImmutableCollections\\$|AbstractMap\\$|Collections\\$(Unmodifiable|Empty|Singleton|Copies)).*");
 

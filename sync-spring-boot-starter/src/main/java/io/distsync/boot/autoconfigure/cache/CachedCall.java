@@ -37,6 +37,9 @@ final class CachedCall {
     /** The call fills this map, before any subscription. */
     private final IdentityHashMap<CacheOperation, Object> contexts = new IdentityHashMap<>(1);
 
+    /** Runs in the context of the caller when a lookup that has left its thread finds no value. */
+    volatile Runnable onLateMiss = () -> {};
+
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
     private boolean ended;

@@ -57,6 +57,8 @@ final class FormerProvider {
                 .findFirst()
                 .or(() -> caffeine.results()
                         .map(found -> DurationStyle.detectAndParse(found.group(1)))
+                        .map(time ->
+                                time.isZero() ? Duration.ofMillis(1) : time) // For Caffeine, zero is the shortest time.
                         .min(Duration::compareTo));
     }
 

@@ -78,7 +78,12 @@ final class OperationCache extends SpringCache {
                         call.writes()
                                 .thenCompose(evicted -> cache.lookupAsync(key))
                                 .thenApply(lookup -> remember(key, lookup)),
-                        Objects::isNull);
+                        Objects::isNull)
+                .whenComplete((found, failure) -> {
+                    if (found == null && failure == null) {
+                        call.onLateMiss.run();
+                    }
+                });
     }
 
     @Override

@@ -48,6 +48,11 @@ final class ReactiveCall {
         return adapter == null ? null : new ReactiveCall(adapter, invoker);
     }
 
+    /** Invokes the method without a subscription, because the subscriber may be on the thread of another caller. */
+    void prepare() {
+        var unused = outcome.obtain();
+    }
+
     /** Invokes the method once, and returns its result in the form that Spring needs for the call. */
     @Nullable
     Object invoke(CachedCall call) {

@@ -1,7 +1,10 @@
 package io.distsync.boot.autoconfigure.cloud;
 
+import io.distsync.time.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -29,9 +32,12 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
     static final String ZONE_PREFERENCE = "zone-preference";
     static final String WEIGHTED = "weighted";
 
+    private static final Duration EMPTY_INTERVAL = Duration.ofSeconds(5);
+
     private final ServiceInstanceListSupplier registry;
     private final Flux<List<ServiceInstance>> lastResort;
     private final boolean hasOtherRegistry;
+    private volatile @Nullable Long emptyAtNanos;
 
     private SyncInstanceListSupplier(
             ServiceInstanceListSupplier registry,
@@ -114,7 +120,24 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
         Flux<List<ServiceInstance>> others = orElse(
                 Flux.defer(() -> read.apply(delegate)).map(SyncInstanceListSupplier::unlessOfRegistry),
                 lastResort.map(SyncInstanceListSupplier::unlessOfRegistry));
-        return hasOtherRegistry ? orElse(others, own) : orElse(own, others);
+        return Flux.defer(() -> asksOthersFirst()
+                ? orElse(
+                        others.doOnNext(found -> emptyAtNanos = found.isEmpty()
+                                ? Long.valueOf(TimeSource.system().nanos())
+                                : null),
+                        own)
+                : orElse(own, others));
+    }
+
+    /** Spring Cloud caches no empty or failed answer, so only one call in each interval pays for the question. */
+    private synchronized boolean asksOthersFirst() {
+        Long last = emptyAtNanos;
+        long now = TimeSource.system().nanos();
+        if (last != null && now - last > EMPTY_INTERVAL.toNanos()) {
+            emptyAtNanos = now;
+            return true;
+        }
+        return hasOtherRegistry && last == null;
     }
 
     private static Flux<List<ServiceInstance>> orElse(

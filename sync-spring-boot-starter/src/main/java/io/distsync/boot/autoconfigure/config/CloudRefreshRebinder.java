@@ -22,14 +22,14 @@ import org.springframework.context.support.AbstractApplicationContext;
  */
 final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChangeEvent>, SmartInitializingSingleton {
 
-    /* Threads. Stored changes arrive one at a time. Other events can arrive on any thread, and only discard knowledge. */
+    /* Threads. Stored changes arrive one at a time. Other events can arrive on any thread. */
 
     private final LiveEnvironment live;
     private final ApplicationContext context;
     private final Map<String, PropertiesType> types = new ConcurrentHashMap<>();
 
-    /** The inputs of the latest binding of each bean. */
-    private volatile Map<String, List<String>> boundInputs = new ConcurrentHashMap<>();
+    /** The inputs of each bean at the latest stored change. */
+    private final Map<String, List<String>> boundInputs = new ConcurrentHashMap<>();
 
     private volatile @Nullable ConfigurationPropertiesRebinder replaced;
 
@@ -81,22 +81,19 @@ final class CloudRefreshRebinder implements ApplicationListener<EnvironmentChang
         if (event instanceof StoredChange change && context.equals(event.getSource())) {
             rebindAffected(rebinder, change);
         } else {
-            boundInputs = new ConcurrentHashMap<>();
             rebinder.onApplicationEvent(event);
         }
     }
 
     private void rebindAffected(ConfigurationPropertiesRebinder rebinder, StoredChange change) {
-        Map<String, List<String>> bound = boundInputs;
         rebinder.getErrors().clear();
         for (String name : rebinder.getBeanNames()) {
             PropertiesType type = types.get(name);
             List<String> inputs = change.inputs.get(name);
-            List<String> before = inputs == null ? null : bound.put(name, inputs);
+            List<String> before = inputs == null ? null : boundInputs.put(name, inputs);
             // The inputs also show a change that reaches the prefix through a placeholder.
-            boolean isAffected = before != null
-                    ? !before.equals(inputs)
-                    : type != null && change.getKeys().stream().anyMatch(key -> BindingPolicy.covers(type, key));
+            boolean isAffected = (before != null && !before.equals(inputs))
+                    || (type != null && change.getKeys().stream().anyMatch(key -> BindingPolicy.covers(type, key)));
             if (isAffected) {
                 rebinder.rebind(name);
             }

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
 /**
@@ -21,6 +22,7 @@ final class InstanceReadiness
 
     private static final Duration POLL = Duration.ofMillis(100);
 
+    private final ApplicationContext context;
     private final Readiness startup;
     private final LoadGate loads;
     private final Scheduler timer = Scheduler.threaded("distsync-instance-readiness");
@@ -28,7 +30,8 @@ final class InstanceReadiness
     private volatile boolean isReady;
     private volatile Runnable onChange = () -> {};
 
-    InstanceReadiness(Readiness startup, LoadGate loads) {
+    InstanceReadiness(ApplicationContext context, Readiness startup, LoadGate loads) {
+        this.context = context;
         this.startup = startup;
         this.loads = loads;
         startup.whenReadyOrTimedOut(this::update);
@@ -45,7 +48,9 @@ final class InstanceReadiness
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
-        if (event.getState() instanceof ReadinessState state && !(event.getSource() instanceof LoadGate)) {
+        if (event.getState() instanceof ReadinessState state
+                && !(event.getSource() instanceof LoadGate)
+                && !(event.getSource() instanceof ApplicationContext source && !source.equals(context))) {
             synchronized (this) {
                 published = state;
             }

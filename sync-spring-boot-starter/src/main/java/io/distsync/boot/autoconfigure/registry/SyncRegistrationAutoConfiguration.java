@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
@@ -31,8 +32,8 @@ public final class SyncRegistrationAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(SyncOwnRegistration.class)
-    InstanceReadiness syncInstanceReadiness(Readiness startup, LoadGate loads) {
-        return new InstanceReadiness(startup, loads);
+    InstanceReadiness syncInstanceReadiness(ApplicationContext context, Readiness startup, LoadGate loads) {
+        return new InstanceReadiness(context, startup, loads);
     }
 
     @Bean

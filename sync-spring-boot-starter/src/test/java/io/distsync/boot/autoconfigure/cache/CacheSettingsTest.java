@@ -63,6 +63,15 @@ class CacheSettingsTest {
     }
 
     @Test
+    void zeroMeansNoCachingForCaffeine() {
+        contexts.withPropertyValues("spring.cache.caffeine.spec=expireAfterWrite=0s")
+                .run(context -> assertThat(context.getBean(SyncCacheManager.class)
+                                .options("any")
+                                .timeToLive())
+                        .isLessThan(Duration.ofSeconds(1)));
+    }
+
+    @Test
     void beanOfTheFormerProviderNeedsAnOwnTimeToLive() {
         ApplicationContextRunner former =
                 contexts.withBean(RedisCacheConfiguration.class, RedisCacheConfiguration::defaultCacheConfig);

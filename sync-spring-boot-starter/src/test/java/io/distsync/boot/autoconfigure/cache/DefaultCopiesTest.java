@@ -3,10 +3,14 @@ package io.distsync.boot.autoconfigure.cache;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.Drafts.Draft;
 import io.distsync.boot.autoconfigure.cache.Drafts.Form;
+import java.text.NumberFormat;
+import java.time.Clock;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -16,11 +20,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -128,6 +137,82 @@ class DefaultCopiesTest {
     }
 
     @Test
+    void entriesOfAMapAreCopied() {
+        Map<String, List<Integer>> map = new HashMap<>(Map.of("a", new ArrayList<>()));
+
+        assertIsolated(
+                List.copyOf(map.entrySet()),
+                entries -> entries.get(0).getValue().add(1));
+    }
+
+    @Test
+    void objectWithAFormatOrAClockIsCopied() {
+        for (Object part :
+                List.of(Clock.systemUTC(), DateTimeFormatter.ISO_DATE, NumberFormat.getInstance(Locale.ROOT))) {
+            Node node = new Node();
+            node.part = part;
+            assertIsolated(node, each -> each.count++);
+        }
+    }
+
+    @Test
+    void deepGraphIsCopiedWithItsTransientFields() {
+        Node root = new Node();
+        Node last = root;
+        for (int i = 0; i < 20_000; i++) {
+            last.next = new Node();
+            last.next.parent = last;
+            last = last.next;
+        }
+        assertIsolated(root, each -> {
+            assertThat(requireNonNull(each.next).parent).isSameAs(each);
+            assertThat(each.next.lookup).containsExactly("a");
+            each.count++;
+        });
+    }
+
+    @Test
+    void copyHasTheContentOfItsOriginal() {
+        Set<String> roles = Collections.newSetFromMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
+        roles.add("ADMIN");
+        contexts.run(context -> {
+            Cache cache = context.getBean(SyncCacheManager.class).getCache("values");
+            cache.put(1, new Token("abc", new ArrayList<>()));
+            assertThat(((Token) read(cache)).header()).isEqualTo("Bearer abc");
+
+            cache.put(1, roles);
+            assertThat(elementsOf(read(cache)).contains("admin")).isTrue();
+
+            cache.put(1, ConcurrentHashMap.newKeySet());
+            assertThat(read(cache)).isInstanceOf(ConcurrentHashMap.KeySetView.class);
+        });
+    }
+
+    record Token(String header, List<String> scopes) {
+        Token {
+            header = "Bearer " + header;
+        }
+    }
+
+    static final class Node {
+        int count;
+
+        @Nullable
+        Object part;
+
+        @Nullable
+        Node next;
+
+        transient @Nullable Node parent;
+        final transient Set<String> lookup = Set.of("a");
+
+        @Override
+        public String toString() {
+            return "node " + count;
+        }
+    }
+
+    @Test
     void subListIsModifiable() {
         assertIsolated(new ArrayList<>(List.of(3, 2, 1)).subList(0, 2), Collections::sort);
         assertIsolated(Arrays.asList(3, 2, 1), Collections::sort);
@@ -144,7 +229,12 @@ class DefaultCopiesTest {
     void clientsAndCountersAreShared() {
         contexts.run(context -> {
             Cache cache = context.getBean(SyncCacheManager.class).getCache("values");
-            for (Object shared : List.of(RestClient.create(), new AtomicInteger(), new ReentrantLock())) {
+            for (Object shared : List.of(
+                    RestClient.create(),
+                    new AtomicInteger(),
+                    new ReentrantLock(),
+                    Caffeine.newBuilder().build(),
+                    new JsonMapper())) {
                 cache.put(1, shared);
                 assertThat(read(cache)).isSameAs(shared);
 

@@ -9,6 +9,8 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.cache.CacheLookup;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +50,8 @@ class LoaderContextTest {
     @EnableCaching
     static class Tenants {
 
+        private final CompletableFuture<String> invoked = new CompletableFuture<>();
+
         @Cacheable(cacheNames = "timed", sync = true)
         public String timed(int key) {
             return TENANT.get();
@@ -75,7 +79,12 @@ class LoaderContextTest {
 
         @Cacheable("tenants")
         public Mono<String> mono(int key) {
+            invoked.complete("mono");
             return Mono.just(TENANT.get());
+        }
+
+        public CompletableFuture<String> monoInvoked() {
+            return invoked.copy().orTimeout(20, TimeUnit.SECONDS);
         }
     }
 
@@ -131,6 +140,22 @@ class LoaderContextTest {
             assertThat(tenants.refreshed()).isEqualTo("later");
         });
         assertThat(output).doesNotContain("thread-local");
+    }
+
+    @Test
+    void lateSubscriberDoesNotLendItsTenantToTheMethod() {
+        plain.withBean(TaskDecorator.class, () -> LoaderContextTest::withTenant).run(context -> {
+            Tenants tenants = context.getBean(Tenants.class);
+            AtomicReference<Mono<String>> ofAcme = new AtomicReference<>(Mono.empty());
+
+            delayed(context, 1, () -> {
+                ofAcme.set(tenants.mono(1));
+                return tenants.monoInvoked();
+            });
+            TENANT.set("other");
+
+            assertThat(ofAcme.get().block()).isEqualTo("acme");
+        });
     }
 
     @Test

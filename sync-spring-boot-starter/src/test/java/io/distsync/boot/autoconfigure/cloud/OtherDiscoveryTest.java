@@ -199,6 +199,9 @@ class OtherDiscoveryTest {
                     others = List.of();
 
                     assertThat(choose(context)).isEqualTo("own");
+                    lookups.clear();
+                    assertThat(choose(context)).isEqualTo("own");
+                    assertThat(lookups).isEmpty();
                 });
     }
 

@@ -145,6 +145,16 @@ class CloudRefreshTest extends ConfigApplications {
         assertThat(app.bean(MutablePool.class).name).isEqualTo("first");
     }
 
+    @Test
+    void changeThroughAPlaceholderIsBoundAfterARefresh() {
+        App app = start(application(Cloud.class), EVENTS, "--pool.name=n${logging.level.unrelated:1}");
+        app.bean(ContextRefresher.class).refresh();
+
+        publish(app, "logging.level.unrelated=warn");
+
+        assertThat(app.bean(MutablePool.class).name).isEqualTo("nwarn");
+    }
+
     /** Waits for the listener of the application, which runs after the rebinding. */
     private void publish(App app, String property) {
         List<Set<String>> events = app.bean(Cloud.class).events;

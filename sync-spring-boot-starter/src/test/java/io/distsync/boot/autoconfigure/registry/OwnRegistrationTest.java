@@ -98,6 +98,18 @@ class OwnRegistrationTest {
     }
 
     @Test
+    void readinessOfAChildContextIsIgnored() {
+        contexts.run(context -> {
+            try (GenericApplicationContext child = new GenericApplicationContext(context)) {
+                child.refresh();
+                AvailabilityChangeEvent.publish(child, ReadinessState.REFUSING_TRAFFIC);
+            }
+
+            assertThat(orders()).singleElement().returns(InstanceStatus.UP, ServiceInstance::status);
+        });
+    }
+
+    @Test
     void instanceIsDownWhileItsRunnersRun() {
         runner = () -> assertThat(orders()).singleElement().returns(InstanceStatus.DOWN, ServiceInstance::status);
 

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.config.importing;
 
 import io.distsync.SyncService;
-import io.distsync.backend.BackendInfo;
+import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -399,9 +400,9 @@ public final class ConfigImport {
             StartupBackend.awaitResponse(
                     () -> config.snapshot(sources.profiles()),
                     service.timeout(),
-                    () -> optional
-                            && !startup.readsOffline()
-                            && isRefused(service.backend().info()));
+                    optional && !startup.readsOffline()
+                            ? () -> service.backend().read(topic(), Selection.none())
+                            : CompletableFuture::new);
             return reader.apply(config);
         }
     }
@@ -426,10 +427,6 @@ public final class ConfigImport {
                 .flatMap(file -> file.read(sources.profiles()))
                 .filter(snapshot -> versionProblems(snapshot).isEmpty())
                 .orElseGet(this::empty);
-    }
-
-    private static boolean isRefused(BackendInfo store) {
-        return store.unreachableSince() != null && !store.details().containsKey(BackendInfo.MAY_RESPOND);
     }
 
     private static boolean isOutage(RuntimeException failure) {

@@ -3,6 +3,7 @@ package io.distsync.boot.internal.config.importing;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.config.ConfigDataLocation;
@@ -72,9 +73,21 @@ final class LaterImports {
             return lower.stream().filter(source -> source.getName().contains("via location '" + location + "'"));
         }
         boolean isInFile = lower.contains(importer);
-        return lower.stream()
+        List<PropertySource<?>> foreign = lower.stream()
                 .takeWhile(source -> isInFile ? !source.equals(importer) : !isFile(source) || later.contains(source))
-                .filter(source -> !isFile(source) && !(source instanceof DefaultPropertiesPropertySource));
+                .filter(source -> !isFile(source) && !(source instanceof DefaultPropertiesPropertySource))
+                .toList();
+        return foreign.stream().anyMatch(source -> namesScheme(source, location))
+                ? foreign.stream().filter(source -> namesScheme(source, location))
+                : foreign.stream()
+                        .takeWhile(source -> importsOf(importer)
+                                .takeWhile(earlier -> !earlier.equals(location))
+                                .noneMatch(earlier -> namesScheme(source, earlier)));
+    }
+
+    private static boolean namesScheme(PropertySource<?> source, ConfigDataLocation location) {
+        Matcher scheme = FOREIGN.matcher(location.getValue());
+        return scheme.lookingAt() && source.getName().startsWith(scheme.group());
     }
 
     private static boolean isFile(PropertySource<?> source) {

@@ -10,8 +10,9 @@ import io.distsync.boot.internal.restore.StartupRestore;
 import io.distsync.error.SyncException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -74,8 +75,8 @@ final class StartupBackend {
      * Repeats a read until the store responds, or throws its failure. The time in which the JVM loads classes does not
      * count against the timeout.
      */
-    static void awaitResponse(Runnable read, Duration timeout, BooleanSupplier isRefused) {
-        new StoreProbe(read, isRefused).await(ConnectionWait.inThisJvm(timeout.plus(MAX_CLASS_LOADING)), timeout);
+    static void awaitResponse(Runnable read, Duration timeout, Supplier<CompletionStage<?>> attempt) {
+        new StoreProbe(read, attempt).await(ConnectionWait.inThisJvm(timeout.plus(MAX_CLASS_LOADING)), timeout);
     }
 
     /** An initializer or a {@code @PropertySource} can select another mode after the first read. */

@@ -3,11 +3,15 @@ package io.distsync.boot.internal.config.importing;
 import io.distsync.boot.internal.ConnectionWait;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.DeadlineExceededException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Repeats a read in the background until the store responds. The first read of a JVM loads the classes of the driver, the
@@ -19,17 +23,17 @@ final class StoreProbe {
     private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Runnable read;
-    private final BooleanSupplier isRefused;
+    private final Supplier<CompletionStage<?>> attempt;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final CompletableFuture<Optional<RuntimeException>> firstFailure = new CompletableFuture<>();
 
     /**
      * @param read a blocking read with a timeout
-     * @param isRefused ends the wait early
+     * @param attempt a single request, which ends the wait early if its connection is refused
      */
-    StoreProbe(Runnable read, BooleanSupplier isRefused) {
+    StoreProbe(Runnable read, Supplier<CompletionStage<?>> attempt) {
         this.read = read;
-        this.isRefused = isRefused;
+        this.attempt = attempt;
     }
 
     /** Returns when the store has responded, even with an error. Otherwise, throws the failure of the first read. */
@@ -37,10 +41,10 @@ final class StoreProbe {
         Thread thread = new Thread(this::repeat, "distsync-import-probe");
         thread.setDaemon(true);
         thread.start();
-        watchForRefusal(false);
+        watchForRefusal();
         wait.awaitWhileIdle(ended, idleLimit);
         if (ended.isCompletedExceptionally()) {
-            throw new BackendUnavailableException("the connection to the store has failed");
+            throw new BackendUnavailableException("the connection to the store was refused");
         }
         if (ended.complete(false)) {
             // The read may wait for a lock that the starting thread holds, such as that of the bean factory.
@@ -51,15 +55,24 @@ final class StoreProbe {
         }
     }
 
-    /** A backend does not describe itself atomically, so two descriptions must agree. */
-    private void watchForRefusal(boolean wasRefused) {
-        boolean refused = isRefused.getAsBoolean();
-        if (refused && wasRefused) {
-            ended.completeExceptionally(new IllegalStateException("refused"));
-        } else if (!ended.isDone()) {
-            CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> watchForRefusal(refused));
+    private void watchForRefusal() {
+        if (!ended.isDone()) {
+            var unused = attempt.get().whenComplete((reply, failure) -> {
+                if (failure != null && isRefusal(NestedExceptionUtils.getMostSpecificCause(failure))) {
+                    ended.completeExceptionally(failure);
+                } else if (failure != null) {
+                    CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                            .execute(this::watchForRefusal);
+                }
+            });
         }
+    }
+
+    /** Netty's timeout is a subclass of {@link ConnectException}. */
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof UnknownHostException
+                || (cause instanceof ConnectException
+                        && !cause.getClass().getName().contains("Timeout"));
     }
 
     private void repeat() {
