@@ -41,7 +41,7 @@ record ValueClass(
     enum Kind {
         /** A class of the JDK without data of the application, a function, a proxy or an open resource. */
         OPAQUE,
-        /** A class of the JDK that cannot be copied, but is no sign of a client. */
+        /** A buffer, or a class of the JDK that cannot be copied but is no sign of a client. */
         INERT,
         ARRAY,
         OPTIONAL,

@@ -12,6 +12,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
 import java.util.AbstractMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -127,7 +128,8 @@ final class ValueCopier {
 
     private @Nullable Object copy(Object original, ValueClass type) throws ReflectiveOperationException {
         return switch (type.kind()) {
-            case OPAQUE, INERT -> share(original);
+            case OPAQUE -> share(original);
+            case INERT -> copyBuffer(original);
             case ENTRY -> {
                 Map.Entry<?, ?> entry = (Map.Entry<?, ?>) original;
                 Map.Entry<?, ?> copy = new AbstractMap.SimpleEntry<>(copy(entry.getKey()), copy(entry.getValue()));
@@ -151,6 +153,22 @@ final class ValueCopier {
                         ? share(original)
                         : original instanceof Record ? copyRecord(original, type) : copyObject(original, type);
         };
+    }
+
+    private @Nullable Object copyBuffer(Object original) {
+        if (original instanceof StringBuilder text) {
+            return leaf(remember(original, new StringBuilder(text)), text.toString());
+        } else if (original instanceof ByteBuffer bytes) {
+            ByteBuffer copy = bytes.hasArray()
+                    ? ByteBuffer.wrap(bytes.array().clone()).slice(bytes.arrayOffset(), bytes.capacity())
+                    : bytes.duplicate();
+            return leaf(
+                    remember(
+                            original,
+                            copy.order(bytes.order()).limit(bytes.limit()).position(bytes.position())),
+                    original);
+        }
+        return share(original);
     }
 
     private static Object call(ValueClass type, Object target) throws ReflectiveOperationException {
@@ -192,7 +210,10 @@ final class ValueCopier {
                 constants.fieldOf(whole) != null
                         ? Stream.empty()
                         : type.fields().stream()
-                                .filter(field -> !Fields.isTransient(field))
+                                .filter(field -> !Fields.isTransient(field)
+                                        || field.getType()
+                                                .getPackageName()
+                                                .equals(whole.getClass().getPackageName()))
                                 .map(field -> Fields.read(field, whole));
             default -> Stream.empty();
         };

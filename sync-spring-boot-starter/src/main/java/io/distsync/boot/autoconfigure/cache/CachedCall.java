@@ -35,10 +35,10 @@ final class CachedCall {
     private final List<LaterWrites> superseded;
 
     /** The call fills this map, before any subscription. */
-    private final IdentityHashMap<CacheOperation, Object> contexts = new IdentityHashMap<>(1);
+    private @Nullable IdentityHashMap<CacheOperation, Object> contexts;
 
-    /** Runs in the context of the caller when a lookup that has left its thread finds no value. */
-    volatile Runnable onLateMiss = () -> {};
+    /** Runs in the context of the caller when a lookup that has left its thread finds no value. It is set before the lookup. */
+    Runnable onLateMiss = () -> {};
 
     private final List<Load> unfilled = new ArrayList<>();
     private CompletableFuture<?> writes = NO_WRITES;
@@ -122,6 +122,9 @@ final class CachedCall {
 
     /** Returns the context of an operation, so that each subscription has the caches, the condition and the key of the call. */
     <C> C contextOf(CacheOperation operation, Class<C> type, Supplier<C> factory) {
+        if (contexts == null) {
+            contexts = new IdentityHashMap<>(1);
+        }
         Object known = contexts.get(operation);
         if (known == null) {
             known = factory.get();

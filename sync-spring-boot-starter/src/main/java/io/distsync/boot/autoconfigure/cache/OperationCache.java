@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ final class OperationCache extends SpringCache {
     /** The transaction in which the call began. An asynchronous call may outlast it, and a put may suspend it. */
     private final DeferredWrites.@Nullable Handle origin;
 
-    private final AtomicReference<CacheLookup.@Nullable Miss<Object>> miss = new AtomicReference<>();
+    private CacheLookup.@Nullable Miss<Object> miss;
     private boolean hasRead;
 
     /** The result of the asynchronous lookup, which later subscriptions share. A miss that is known at once has none. */
@@ -98,7 +97,11 @@ final class OperationCache extends SpringCache {
             write(new CacheWrite.Put(key, fromSpring(value), null));
             return;
         }
-        CacheLookup.Miss<Object> first = miss.getAndSet(null);
+        CacheLookup.Miss<Object> first;
+        synchronized (this) {
+            first = miss;
+            miss = null;
+        }
         if (first != null) {
             call.take(first);
             write(new CacheWrite.Fill(key, fromSpring(value), first));
@@ -146,7 +149,7 @@ final class OperationCache extends SpringCache {
 
     private @Nullable ValueWrapper remember(Object key, CacheLookup<Object> lookup) {
         if (lookup instanceof CacheLookup.Miss<Object> found) {
-            miss.set(found);
+            miss = found;
             call.track(getName(), key, found);
         }
         return wrap(lookup);

@@ -30,6 +30,7 @@ final class CloudInstances {
 
     private static final Logger log = LoggerFactory.getLogger(CloudInstances.class);
     private static final Duration MAX_AGE = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final SyncRegistry registry;
     private final Map<String, CachedList> cache = new ConcurrentHashMap<>();
@@ -114,6 +115,7 @@ final class CloudInstances {
                     stored = registry.fetchServices();
                     listedAtNanos = now;
                 } catch (SyncException e) {
+                    listedAtNanos = time.nanos() - MAX_AGE.minus(RETRY_DELAY).toNanos();
                     log.debug("Failed to list the services", e);
                 }
             }

@@ -8,6 +8,7 @@ import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.Drafts.Draft;
 import io.distsync.boot.autoconfigure.cache.Drafts.Form;
+import java.nio.ByteBuffer;
 import java.text.NumberFormat;
 import java.time.Clock;
 import java.time.format.DateTimeFormatter;
@@ -143,6 +144,12 @@ class DefaultCopiesTest {
         assertIsolated(
                 List.copyOf(map.entrySet()),
                 entries -> entries.get(0).getValue().add(1));
+    }
+
+    @Test
+    void buffersAreCopied() {
+        assertIsolated(new StringBuilder("a"), text -> text.append('b'));
+        assertIsolated(ByteBuffer.allocate(8), bytes -> bytes.putInt(1));
     }
 
     @Test
