@@ -49,8 +49,8 @@ final class ReactiveCall {
     }
 
     /** Invokes the method without a subscription, because the subscriber may be on the thread of another caller. */
-    void prepare() {
-        var unused = outcome.obtain();
+    Object prepare() {
+        return outcome.obtain();
     }
 
     /** Invokes the method once, and returns its result in the form that Spring needs for the call. */

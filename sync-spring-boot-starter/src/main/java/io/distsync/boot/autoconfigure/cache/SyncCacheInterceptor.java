@@ -65,7 +65,7 @@ final class SyncCacheInterceptor extends CacheInterceptor {
         if (reactive == null) {
             return execute(call, invoker, target, method, args);
         }
-        call.onLateMiss = reactive::prepare;
+        call.onLateMiss = () -> invoke(reactive::prepare, call);
         Supplier<@Nullable Object> pipeline = () -> execute(call, () -> reactive.invoke(call), target, method, args);
         Object result = pipeline.get();
         return result == null || !call.hasLookedUp() ? result : reactive.resubscribable(result, pipeline);
