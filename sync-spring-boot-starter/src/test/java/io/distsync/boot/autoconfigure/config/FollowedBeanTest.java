@@ -148,6 +148,26 @@ class FollowedBeanTest extends ConfigApplications {
                 .contains("LiveProperties", "modified its field 'secret'");
     }
 
+    @Test
+    void hintNamesTheKeysOfABeanThatNobodyFollows() {
+        App app = start(application(Plain.class), IMPORT);
+        LiveEnvironment live = app.bean(LiveEnvironment.class);
+        BindingPolicy policy = BindingPolicy.of(
+                List.of(),
+                app.bean(ConfigImport.class).sources(),
+                app.bean(StartupValidator.class).binder());
+        Set<String> keys = Set.of("p.limit", "pool.name");
+
+        ConfigDocument next = app.set("p.limit=2", "pool.name=new").document();
+
+        assertThat(new ChangeHints(policy, live, false)
+                        .obstacles(live.initial(), next, keys, keys, false)
+                        .restartRequired())
+                .singleElement()
+                .asString()
+                .startsWith("p.limit: @ConfigurationProperties");
+    }
+
     @ParameterizedTest
     @ValueSource(classes = {Plain.class, OfMethod.class})
     void randomValueLastsUntilAKeyOfTheTypeChanges(Class<?> source, CapturedOutput output) {
