@@ -155,9 +155,10 @@ final class ValueCopier {
         };
     }
 
+    @SuppressWarnings("UnnecessaryStringBuilder") // The caller expects a builder.
     private @Nullable Object copyBuffer(Object original) {
         if (original instanceof StringBuilder text) {
-            return leaf(remember(original, new StringBuilder(text.length()).append(text)), text.toString());
+            return leaf(remember(original, new StringBuilder(text)), text.toString());
         } else if (original instanceof ByteBuffer bytes) {
             ByteBuffer copy = bytes.hasArray()
                     ? ByteBuffer.wrap(bytes.array().clone()).slice(bytes.arrayOffset(), bytes.capacity())

@@ -154,7 +154,7 @@ class LoaderContextTest {
             });
             TENANT.set("other");
 
-            assertThat(ofAcme.get().block()).isEqualTo("acme");
+            assertThat(requireNonNull(ofAcme.get()).block()).isEqualTo("acme");
         });
     }
 
