@@ -68,7 +68,10 @@ class SyncCachesTest {
 
         cache.put("key", value);
 
-        assertThat(cache.getIfPresent("key")).isSameAs(value);
+        assertThat(cache.getIfPresent("key"))
+                .isNotSameAs(value)
+                .usingRecursiveComparison()
+                .isEqualTo(value);
     }
 
     static final class Conflicting {

@@ -149,7 +149,7 @@ class BackupReleaseTest {
 
     private static void assertRecipes(KilledNode killed, Node node) {
         assertThat(node.add(killed.name("held"), 1)).isEqualTo(42);
-        assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(7);
+        assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(killed.resizedPermits());
         node.lock(killed.name("lost"), Duration.ofMinutes(10));
         assertThat(eventually().until(() -> node.lockToken(killed.name("lost")), Objects::nonNull))
                 .isGreaterThan(killed.lostLock());

@@ -132,4 +132,9 @@ record KilledNode(
     public String toString() {
         return "killed node of " + release;
     }
+
+    /** Returns the permits of the resized semaphore. Before 0.3.0, a resize had the form of a declaration, which a node's own replaces. */
+    int resizedPermits() {
+        return release.isAtLeast("0.3.0") ? 7 : 3;
+    }
 }

@@ -85,7 +85,7 @@ abstract class TopicDataConformance extends KilledWriter<KilledNode> {
     @Test
     void permitsAreFreedWhenTheHoldersLeaseExpires() {
         assertThat(node.availablePermits(killed.name("held"))).isEqualTo(1);
-        assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(7);
+        assertThat(node.availablePermits(killed.name("resized"))).isEqualTo(killed.resizedPermits());
 
         node.acquire(killed.name("lost"), 3, LEASE);
         eventually().until(() -> node.hasPermits(killed.name("lost")));

@@ -193,6 +193,7 @@ class RuntimeHintsTest {
                         "ConsoleHeaders org.springframework.util.ClassUtils.isPresent",
                         "RaftExportListener org.springframework.util.ClassUtils.isPresent",
                         // A native image has no class files, and omits this check.
+                        "SelfInvocations org.springframework.util.ReflectionUtils.findMethod",
                         "SelfInvocations java.lang.Class.getResourceAsStream",
                         // Lock name expressions.
                         "NamePart org.springframework.util.ReflectionUtils.getField",

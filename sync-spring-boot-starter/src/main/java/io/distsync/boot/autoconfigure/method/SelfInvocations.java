@@ -26,6 +26,7 @@ import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Refuses the calls of a bean to its own annotated methods. They bypass the proxy, so only the class files show them. */
 final class SelfInvocations {
@@ -115,7 +116,9 @@ final class SelfInvocations {
         Annotated protection = annotated.get(entry.signature());
         for (Call call : body.calls()) {
             Annotated callee = annotated.get(call.signature());
-            if (callee != null && (protection == null || !Objects.equals(protection.name(), callee.name()))) {
+            if (callee != null
+                    && isAnnotated(call, callee)
+                    && (protection == null || !Objects.equals(protection.name(), callee.name()))) {
                 String caller = entry.signature().substring(0, entry.signature().indexOf('('));
                 throw InterceptedMethod.of(callee.annotation().annotationType(), callee.method(), beanType)
                         .invalid(
@@ -130,6 +133,18 @@ final class SelfInvocations {
                 follow(next, entry, visited);
             }
         }
+    }
+
+    /** A call through {@code super} can reach a method whose override alone has the annotation. */
+    private boolean isAnnotated(Call call, Annotated callee) {
+        return !call.isExact()
+                || supertypesOf(beanType).stream()
+                        .filter(type -> Type.getInternalName(type).equals(call.owner()))
+                        .flatMap(type -> Stream.ofNullable(ReflectionUtils.findMethod(
+                                type, callee.method().getName(), callee.method().getParameterTypes())))
+                        .anyMatch(method -> AnnotationUtils.findAnnotation(
+                                        method, callee.annotation().annotationType())
+                                != null);
     }
 
     private @Nullable Body resolve(Call call) {

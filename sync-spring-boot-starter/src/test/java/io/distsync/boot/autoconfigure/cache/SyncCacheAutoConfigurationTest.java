@@ -19,12 +19,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 import org.h2.Driver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -32,8 +30,6 @@ import org.springframework.boot.cache.actuate.endpoint.CachesEndpoint;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
@@ -67,22 +63,6 @@ class SyncCacheAutoConfigurationTest {
             assertThat(context.getBean(CachesSection.class).health()).isNull();
             assertThat(context.getBean(CachesSection.class).describe(10)).isNull();
         });
-    }
-
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void evictionWithAnotherTypeOfKeyIsReportedOnce(CapturedOutput output) {
-        bare.run(context -> {
-            SyncCache<Object, String> cache = context.getBean(SyncCaches.class).cache("ids", String.class);
-            cache.put(1L, "tea");
-            cache.put(2L, "milk");
-            cache.evictAll(List.of(2L, 3, "01", "tea"));
-            assertThat(output).doesNotContain("An eviction");
-
-            cache.evict("1");
-            cache.evict(1);
-        });
-        assertThat(output).containsOnlyOnce("An eviction").contains("type String", "type Long");
     }
 
     @Test

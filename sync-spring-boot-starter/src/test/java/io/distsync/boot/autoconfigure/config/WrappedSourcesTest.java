@@ -121,7 +121,7 @@ class WrappedSourcesTest extends ConfigApplications {
 
     @Test
     void lateWrapperDoesNotBringBackAnOlderVersion() {
-        App app = start(withJasypt().sources(SlowRebinder.class), JASYPT);
+        App app = start(withJasypt().sources(SlowRebinder.class).properties("sync.config.publish-event=true"), JASYPT);
         MutablePropertySources sources = app.context().getEnvironment().getPropertySources();
         AtomicBoolean replaced = new AtomicBoolean();
         app.bean(SlowRebinder.class).action = () -> {

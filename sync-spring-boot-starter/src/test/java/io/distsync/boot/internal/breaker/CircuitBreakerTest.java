@@ -241,7 +241,9 @@ class CircuitBreakerTest {
                 assertThatThrownBy(() -> increment(service)).isInstanceOf(NotAppliedException.class);
                 assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(FAIL_FAST_LIMIT);
             }
-            assertThat(view.get().counter()).isEqualTo(1);
+            assertThat(CompletableFuture.supplyAsync(view::get).join().counter())
+                    .as("the state for a thread that holds no lock")
+                    .isEqualTo(1);
 
             server.start();
             eventually().untilAsserted(() -> {
