@@ -44,11 +44,6 @@ public final class LogLimiter {
         }
     }
 
-    /** Returns whether a line of this kind was admitted, so that the caller can skip an expensive check. */
-    public boolean hasLogged(Object kind) {
-        return loggedAtNanos.containsKey(kind);
-    }
-
     private Map<Object, Long> subjectsOf(Object kind) {
         Map<Object, Long> known = loggedAtNanos.get(kind);
         return known != null ? known : loggedAtNanos.computeIfAbsent(kind, same -> new ConcurrentHashMap<>());

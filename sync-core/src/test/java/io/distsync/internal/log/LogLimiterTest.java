@@ -18,8 +18,6 @@ class LogLimiterTest {
     void eachKindIsLoggedOnce() {
         assertThat(admitted(i -> limiter.isFirst("kind"))).isOne();
 
-        assertThat(limiter.hasLogged("kind")).isTrue();
-        assertThat(limiter.hasLogged("other")).isFalse();
         assertThat(limiter.isFirst("other")).isTrue();
     }
 
