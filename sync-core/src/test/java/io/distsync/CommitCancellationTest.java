@@ -4,6 +4,7 @@ import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
@@ -11,6 +12,7 @@ import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.error.ServiceClosedException;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -262,5 +264,21 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
         held.release();
         closing.result();
         assertThat(join(sent).value()).isEqualTo(Counter.of(1));
+    }
+
+    @Test
+    @DisplayName("S20: close ends the reads that wait for an unreachable store")
+    void closeEndsRetriedReads() {
+        SyncService node = nodes.open(builder -> builder.timeout(Duration.ofHours(1)));
+        Topic<Counter> topic = nodes.counters();
+        connection().cut();
+        CompletableFuture<?> pending = node.map(topic).getAsync("key");
+        Together.Running<?> blocked = Together.start("reader", () -> catchThrowable(() -> node.fetchLatest(topic)));
+        eventually().until(() -> connection().reads() > 4);
+
+        node.close();
+
+        assertThat(failureOf(() -> pending)).isInstanceOf(ServiceClosedException.class);
+        assertThat(blocked.result()).isInstanceOf(ServiceClosedException.class);
     }
 }

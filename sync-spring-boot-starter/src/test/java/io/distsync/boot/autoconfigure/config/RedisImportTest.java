@@ -4,6 +4,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.boot.autoconfigure.LibraryThreads;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.config.endpoint.ConfigSection;
@@ -236,6 +237,7 @@ class RedisImportTest extends ConfigApplications {
         App app = start(on(Ports.free()), OPTIONAL, "--sync.config.import-timeout=10m");
 
         assertThat(app.bean(Pool.class).maxConnections()).isEqualTo(10);
+        eventually().until(() -> !LibraryThreads.names().contains("distsync-import-probe"));
     }
 
     @Test
