@@ -230,12 +230,10 @@ class TurnsTest {
         Together.Running<Versioned<Counter>> waiting = startUpdate(node);
         eventually().untilAsserted(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
         Gate gate = new Gate();
-        Together.start(
-                "slow",
-                () -> node.map(TOPIC).update("slow", state -> {
-                    gate.pass();
-                    return state;
-                }));
+        var unused = node.map(TOPIC).updateAsync("slow", state -> {
+            gate.pass();
+            return state;
+        });
         gate.awaitArrival();
         var backlog = node.map(TOPIC).putAsync("cold", Counter.ZERO);
 

@@ -70,6 +70,8 @@ public final class CombiningLock<R extends CombiningLock.Request> {
     /** Requests that have been put back. They precede the queue. */
     private volatile @Nullable Deque<R> requeued;
 
+    private volatile boolean signalled;
+
     /** Only a hint for spinning threads, so they read it without synchronization. */
     private int progress;
 
@@ -124,6 +126,17 @@ public final class CombiningLock<R extends CombiningLock.Request> {
     public boolean requeueAndTryLock(R request) {
         front().addLast(request);
         return acquire();
+    }
+
+    /** Works like {@link #enqueueAndTryLock}, for work outside the queue. A combiner receives it from {@link #takeSignal}. */
+    public boolean signalAndTryLock() {
+        signalled = true;
+        return acquire();
+    }
+
+    /** Returns whether a request or a signal awaits the combiner. */
+    public boolean hasWork() {
+        return signalled || hasQueued();
     }
 
     private Deque<R> front() {
@@ -190,6 +203,25 @@ public final class CombiningLock<R extends CombiningLock.Request> {
         }
     }
 
+    /** Moves the first requests that were put back to the list, while they match. */
+    public void pollRequeuedWhile(Predicate<R> matches, List<R> polled) {
+        Deque<R> front = front();
+        for (R first = front.peek(); first != null && matches.test(first); first = front.peek()) {
+            if (front.remove(first)) {
+                polled.add(first);
+            }
+        }
+    }
+
+    /** Returns and clears the signal. */
+    public boolean takeSignal() {
+        if (!signalled) {
+            return false;
+        }
+        signalled = false;
+        return true;
+    }
+
     /** Signals to spinning threads that the combiner is active. */
     public void recordProgress() {
         progress++;
@@ -211,7 +243,7 @@ public final class CombiningLock<R extends CombiningLock.Request> {
         List<R> served = takeWakeUps();
         state = FREE;
         wake(served);
-        return !hasQueued() || !acquire();
+        return !hasWork() || !acquire();
     }
 
     /**
@@ -223,6 +255,11 @@ public final class CombiningLock<R extends CombiningLock.Request> {
         List<R> served = takeWakeUps();
         handOff.run();
         wake(served);
+    }
+
+    /** Wakes the callers that have been served, before the combiner does something slow. */
+    public void wakeServed() {
+        wake(takeWakeUps());
     }
 
     /**

@@ -16,9 +16,13 @@ public final class WaitingValues {
     /** The measurement of the store's speed begins at this part of the limit. */
     private static final int SHARE_OF_BACKLOG = 8;
 
+    /** Update functions may hold an eighth of the heap. */
+    private static final int SHARE_OF_FUNCTIONS = 6;
+
     private final MemoryBudget budget;
     private final TimeSource time;
     private long bytes;
+    private long runningBytes;
     private long backlogSince;
     private long writtenBytes;
 
@@ -44,5 +48,18 @@ public final class WaitingValues {
     public synchronized void remove(long valueBytes, boolean isWritten) {
         bytes -= valueBytes;
         writtenBytes += isWritten ? valueBytes : 0;
+    }
+
+    /** Counts the values of an update function until {@link #removeRunning}, or returns false. */
+    public synchronized boolean tryAddRunning(long valueBytes, boolean mayExceedLimit) {
+        if (!mayExceedLimit && runningBytes + valueBytes > budget.viewLimit() / SHARE_OF_FUNCTIONS) {
+            return false;
+        }
+        runningBytes += valueBytes;
+        return true;
+    }
+
+    public synchronized void removeRunning(long valueBytes) {
+        runningBytes -= valueBytes;
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies as many operations of a batch to a {@link Draft} as fit into one commit, in order, and always the first. The work pauses before a
- * function that needs another thread. Only the combiner uses this class.
+ * function that needs another thread. One thread at a time uses this class.
  */
 final class Drafting<T> {
 
@@ -20,6 +20,7 @@ final class Drafting<T> {
     private final EntryCache cache;
     private final boolean hasPlace;
     private final long maxBytes;
+    private boolean isChain;
     private int maxOperations;
     private Draft<T> draft;
     private boolean isTimed;
@@ -37,6 +38,13 @@ final class Drafting<T> {
         if (hasPlace) {
             startTime();
         }
+    }
+
+    /** Returns the work of a {@link FunctionChain}, whose draft only passes each result to the next function. */
+    static <T> Drafting<T> ofChain(TopicClient<T> client, EntryCache entries, int size) {
+        Drafting<T> drafting = new Drafting<>(client, entries, size, false);
+        drafting.isChain = true;
+        return drafting;
     }
 
     Draft<T> draft() {
@@ -69,15 +77,25 @@ final class Drafting<T> {
     private @Nullable FunctionOperation<T, ?> fill(List<WriteOperation<T, ?>> batch, @Nullable Operation<T, ?> host) {
         for (int i = draft.operationCount(); i < batch.size() && hasRoom(); i = draft.operationCount()) {
             BatchableOperation<T, ?> next = (BatchableOperation<T, ?>) batch.get(i);
-            if (next instanceof FunctionOperation<T, ?> function && function.needsOtherThread(draft, host)) {
-                startTime();
-                return function;
+            if (next instanceof FunctionOperation<T, ?> function) {
+                if (i > 0 && !isChain && !function.runsInDraft() && !function.hasRunIn(draft)) {
+                    break; // A write before it has left the chain.
+                }
+                if (function.needsOtherThread(draft, host)) {
+                    startTime();
+                    return function;
+                }
             }
             next.addTo(draft);
             if (i > 0 && draft.isTooLarge()) {
                 maxOperations = i;
                 draft = new Draft<>(client.format(), cache, i); // A draft cannot undo an operation.
             }
+        }
+        if (isTimed) {
+            long overtime = client.context().time().nanos() - deadlineNanos;
+            client.recordDraft(
+                    overtime >= 0 && draft.operationCount() < batch.size() ? MAX_TIME.toNanos() + overtime : 0);
         }
         return null;
     }

@@ -1,25 +1,24 @@
 package io.distsync.internal.write;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Calls the update functions of one topic, and detects a function that writes to its own topic. */
+/** Calls the update functions of one topic, and detects a function that writes to its own topic. Thread-safe. */
 final class FunctionCaller {
 
-    /* Threads. Only the combiner calls functions. Any thread may call requireOutsideFunction(). */
-
-    private static final long NO_THREAD = -1;
+    /** The topics in whose functions a thread is. An empty list keeps no class loader reachable. */
+    private static final ThreadLocal<List<FunctionCaller>> ENTERED = ThreadLocal.withInitial(() -> new ArrayList<>(2));
 
     private final String topic;
-
-    /** The thread inside an update function. A thread only compares this with its own id, so a stale read is harmless. */
-    private long functionThreadId = NO_THREAD;
 
     FunctionCaller(String topic) {
         this.topic = topic;
     }
 
     <T> T call(UnaryOperator<T> function, T before) {
-        functionThreadId = Thread.currentThread().getId();
+        List<FunctionCaller> entered = ENTERED.get();
+        entered.add(this);
         try {
             T after = function.apply(before);
             if (after == null) {
@@ -28,13 +27,13 @@ final class FunctionCaller {
             }
             return after;
         } finally {
-            functionThreadId = NO_THREAD;
+            entered.remove(entered.size() - 1);
         }
     }
 
-    /** Rejects a write from inside an update function of the same topic, because the write would wait for the function. */
+    /** Rejects a write from inside an update function of the same topic, because the write could wait for the function. */
     void requireOutsideFunction() {
-        if (functionThreadId == Thread.currentThread().getId()) {
+        if (ENTERED.get().contains(this)) {
             throw new IllegalStateException("an update function of topic '" + topic
                     + "' must not update its own topic: return the new state instead");
         }

@@ -1,13 +1,11 @@
 package io.distsync.internal.write;
 
-import io.distsync.internal.concurrent.Carriers;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.internal.context.Dispatcher;
-import io.distsync.time.Scheduler;
-import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,37 +14,34 @@ import org.jspecify.annotations.Nullable;
 final class FunctionHandOver<T> {
 
     /*
-     * A virtual thread that may find no carrier only receives an invitation, because the callers behind it may occupy all carriers. If it
-     * does not accept in time, the batch continues without its remaining virtual callers. Each of them queues again when it wakes up. The
-     * carriers may be merely busy, so its next invitation lasts longer.
+     * A virtual thread that may find no carrier only receives an Invitation, because the callers behind it may occupy all carriers. If it
+     * does not accept in time, the batch continues without its remaining virtual callers. Each of them queues again when it wakes up, and the
+     * last one keeps a SpareCarrier.
      *
-     * Threads. The combiner calls moveTo(). Any thread may call the other methods.
+     * Threads. The combiner calls moveTo() and dismiss(). Any thread may call the other methods.
      */
-
-    private static final Duration FIRST_INVITATION = Duration.ofMillis(5);
-    private static final int MAX_DOUBLINGS = 3;
 
     private final TopicClient<T> client;
     private final CombiningLock<WriteOperation<T, ?>> lock;
     private final BiConsumer<CommitAttempt<T>, @Nullable Operation<T, ?>> combine;
-    private final Consumer<Operation<T, ?>> drain;
+    private final Consumer<FunctionOperation<T, ?>> requeue;
 
     /** The operations that have left their batch, and whose callers have not queued them again. */
     private final Queue<FunctionOperation<T, ?>> absent = new ConcurrentLinkedQueue<>();
 
     /**
      * @param combine continues an attempt on the thread of the host
-     * @param drain commits the queued operations on the thread of the host
+     * @param requeue puts an operation back into the queue, on the thread of its caller
      */
     FunctionHandOver(
             TopicClient<T> client,
             CombiningLock<WriteOperation<T, ?>> lock,
             BiConsumer<CommitAttempt<T>, @Nullable Operation<T, ?>> combine,
-            Consumer<Operation<T, ?>> drain) {
+            Consumer<FunctionOperation<T, ?>> requeue) {
         this.client = client;
         this.lock = lock;
         this.combine = combine;
-        this.drain = drain;
+        this.requeue = requeue;
     }
 
     /** Gives up the lock. Exactly one thread continues the attempt. */
@@ -55,50 +50,35 @@ final class FunctionHandOver<T> {
             if (!function.isBlocking()) {
                 dispatcher().execute(() -> combine.accept(attempt, null));
             } else if (function.mayStarve()) {
-                invite(function, attempt);
+                Invitation invitation = new Invitation(
+                        function, () -> combine.accept(attempt, function), () -> continueWithoutCaller(attempt));
+                invitation.limit();
+                invitation.send();
             } else if (!function.tryRunOnCaller(() -> combine.accept(attempt, function.hostOfTask()))) {
                 dispatcher().execute(() -> continueWithoutCaller(attempt));
             }
         });
     }
 
-    /** See {@link Carriers}. */
-    private void invite(FunctionOperation<T, ?> function, CommitAttempt<T> attempt) {
-        AtomicBoolean isOver = new AtomicBoolean();
-        long factor = 1L << Math.min(function.absences(), MAX_DOUBLINGS);
-        Runnable onTimeout = () -> {
-            if (isOver.compareAndSet(false, true)) {
-                dispatcher().execute(() -> continueWithoutCaller(attempt));
-            }
-        };
-        Scheduler.Cancellable timeout =
-                client.context().timer().schedule(onTimeout, FIRST_INVITATION.multipliedBy(factor));
-        function.suggestToCaller(() -> {
-            if (isOver.compareAndSet(false, true)) {
-                timeout.cancel();
-                combine.accept(attempt, function);
-            }
-        });
-    }
-
-    /** A blocking call is concurrent with all later calls, so it may lose its place. */
     private void continueWithoutCaller(CommitAttempt<T> attempt) {
-        absent.removeIf(Operation::isDone);
-        for (FunctionOperation<T, ?> function : attempt.removeAbsentCallers()) {
-            function.countAbsence();
-            absent.add(function);
-            function.suggestToCaller(() -> queueAgain(function));
-        }
+        attempt.dismissAwaitedCaller();
         combine.accept(attempt, null);
     }
 
-    private void queueAgain(FunctionOperation<T, ?> function) {
-        boolean isCombiner = lock.requeueAndTryLock(function);
-        absent.remove(function);
-        if (isCombiner) {
-            drain.accept(function);
-        } else if (client.isAborted()) {
-            function.abort(); // The closing thread may have missed the write.
+    /** A blocking call is concurrent with all later calls, so it may lose its position. */
+    void dismiss(List<FunctionOperation<T, ?>> functions) {
+        absent.removeIf(Operation::isDone);
+        AtomicInteger asleep = new AtomicInteger(functions.size());
+        for (FunctionOperation<T, ?> function : functions) {
+            function.onDismissed();
+            absent.add(function);
+            function.suggestToCaller(() -> {
+                requeue.accept(function);
+                absent.remove(function);
+                if (asleep.decrementAndGet() == 0) {
+                    client.spareCarrier().keep(function);
+                }
+            });
         }
     }
 

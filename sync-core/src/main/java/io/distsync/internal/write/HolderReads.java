@@ -28,9 +28,11 @@ final class HolderReads<T> {
     /** @param version the version of the entry after the grant, or {@link Version#ABSENT} if it was absent */
     private record Confirmed(long grant, Version version) {
 
-        /** Only the store's replies put an absent entry into the cache. */
+        /** An absent entry has no version, so its age is unknown. */
         boolean covers(CachedEntry entry) {
-            return entry.payload() == null || (!version.isAbsent() && !version.isNewerThan(entry.version()));
+            return version.isAbsent()
+                    ? entry.payload() == null
+                    : entry.payload() != null && !version.isNewerThan(entry.version());
         }
     }
 

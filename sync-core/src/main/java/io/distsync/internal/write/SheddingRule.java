@@ -37,6 +37,11 @@ final class SheddingRule {
         return Math.min((long) (ROUND_TRIPS_OF_SLOW_REQUEST * roundTrip), limit);
     }
 
+    /** A function of a backlog may wait for a whole draft before its own. */
+    static long marginOfFunction(long draft, long timeout) {
+        return Math.min(2 * draft, timeout / END_OF_BURST_DIVISOR);
+    }
+
     /** Younger calls can use the store just as well, so a call starts only if it also has the time for a read and a retry. */
     static long marginInOverload(Moment moment, long roundTrip, long timeout) {
         long needed = switch (moment) {

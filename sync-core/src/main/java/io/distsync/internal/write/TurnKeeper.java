@@ -31,7 +31,7 @@ final class TurnKeeper<T> {
      * Cycles. A node that cannot commit must not wait for one turn while it occupies another. A batch that waits in line
      * therefore gives up the topic's other places, and the writes that a function starts in the meantime take no turns.
      *
-     * Threads. Any thread may call waitingCount() and close(). Only the combiner calls the other instance methods.
+     * Threads. Any thread may call hasPlace(), waitingCount() and close(). Only the combiner calls the other instance methods.
      */
 
     /** A first conflict usually shows only that the cache was outdated. */
@@ -156,8 +156,8 @@ final class TurnKeeper<T> {
                 || store.isContended(client.format().topic().name(), key);
     }
 
-    private boolean hasTurn(WriteOperation<T, ?> write) {
-        return write.keys().stream().anyMatch(this::hasTurn);
+    boolean hasTurn(WriteOperation<T, ?> write) {
+        return !held.isEmpty() && write.keys().stream().anyMatch(this::hasTurn);
     }
 
     private boolean hasTurn(String key) {
