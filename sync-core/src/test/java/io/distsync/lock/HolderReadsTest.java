@@ -359,6 +359,7 @@ class HolderReadsTest {
         awaitQueue(2);
         var third = startWaiting(this::readUnderLock, 3);
         first.close();
+        eventually().until(second::isDone); // The thread that adds a callback then runs it.
         LockGrant grant = second.copy().join().orElseThrow();
         remote.write(TOPIC, List.of(""), "2");
         grant.close();

@@ -34,8 +34,10 @@ final class Acquisition<G> extends CompletableFuture<Optional<G>> {
     /** A callback that is added after the completion runs on the thread that adds it. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        if (isDone() && !isCompletedExceptionally()) {
-            bindToCaller();
+        Hold hold = isDone() && !isCompletedExceptionally() ? request.hold() : null;
+        if (hold != null) {
+            hold.markAsynchronous();
+            hold.bindToCaller();
         }
         return super.newIncompleteFuture();
     }
