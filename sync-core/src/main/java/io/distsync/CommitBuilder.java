@@ -77,7 +77,10 @@ public final class CommitBuilder<V> {
         return mutate(Mutation.delete(key));
     }
 
-    /** Adds the delta to an entry that holds a decimal integer. An absent entry counts as 0. */
+    /**
+     * Adds the delta to an entry that holds a decimal integer. An absent entry counts as the initial value, or else as 0. The commit is
+     * rejected if the type cannot hold the sum, and refused with {@link IllegalArgumentException} if the type takes no numbers.
+     */
     public CommitBuilder<V> add(String key, long delta) {
         return add(key, delta, LeaseOptions.keep());
     }

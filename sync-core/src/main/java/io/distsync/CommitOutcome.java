@@ -19,7 +19,7 @@ public sealed interface CommitOutcome<V> {
     boolean isCommitted();
 
     /**
-     * The commit was applied.
+     * The commit was applied. If this node cannot decode a written or selected entry, only {@link Versioned#value} throws.
      *
      * @param written the result of each mutation, in order
      */

@@ -29,7 +29,7 @@ public interface MapListener<V> {
     }
 
     /**
-     * Receives the changes of one commit. On a topic that logs keys only, they carry no values; see {@link MapChange}.
+     * Receives the changes of one or more whole commits, in order. On a topic that logs keys only, they carry no values; see {@link MapChange}.
      */
     void onChanges(List<MapChange<V>> changes) throws Exception;
 

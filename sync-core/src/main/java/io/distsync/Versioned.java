@@ -1,5 +1,6 @@
 package io.distsync;
 
+import io.distsync.internal.context.UnreadableValue;
 import io.distsync.version.Version;
 
 /**
@@ -11,6 +12,19 @@ import io.distsync.version.Version;
  * @param present whether the value is stored
  */
 public record Versioned<T>(T value, Version version, boolean present) {
+
+    /**
+     * Returns the value.
+     *
+     * @throws IllegalStateException if it belongs to the outcome of an applied commit, and this node cannot decode it
+     */
+    @Override
+    public T value() {
+        if (value instanceof UnreadableValue unreadable) {
+            throw unreadable.toException();
+        }
+        return value;
+    }
 
     /**
      * Returns whether the entry is absent although the node has not seen its removal. A listener receives such a state if the entry

@@ -198,7 +198,7 @@ class FunctionStressTest {
     }
 
     /** Uses reflection, because the tests are compiled for JDK 17. */
-    private static ExecutorService virtualThreadsIfAvailable() throws ReflectiveOperationException {
+    static ExecutorService virtualThreadsIfAvailable() throws ReflectiveOperationException {
         return Runtime.version().feature() < 21
                 ? Executors.newCachedThreadPool()
                 : (ExecutorService) Executors.class

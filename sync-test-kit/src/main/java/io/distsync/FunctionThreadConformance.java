@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.Together.queue;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,7 +56,7 @@ abstract class FunctionThreadConformance {
         Gate gate = nodes().occupy(node, topic);
         List<Together.Running<Set<Thread>>> callers = new ArrayList<>();
         for (Function<UnaryOperator<Counter>, ?> call : calls) {
-            callers.add(queue(node, () -> {
+            callers.add(queue(() -> {
                 Set<Thread> threads = ConcurrentHashMap.newKeySet();
                 var unused = call.apply(counter -> {
                     threads.add(Thread.currentThread());
@@ -82,7 +83,7 @@ abstract class FunctionThreadConformance {
         List<Together.Running<?>> callers = new ArrayList<>();
         for (char letter = 'a'; letter <= 'l'; letter++) {
             String user = String.valueOf(letter);
-            callers.add(queue(node, () -> as(user, () -> node.optimisticUpdate(topic, state -> state.noting(user())))));
+            callers.add(queue(() -> as(user, () -> node.optimisticUpdate(topic, state -> state.noting(user())))));
         }
 
         gate.open();
@@ -100,13 +101,11 @@ abstract class FunctionThreadConformance {
         Gate occupant = nodes().occupy(node, topic);
         Gate inBatch = nodes().gate();
         Queue<String> runs = new ConcurrentLinkedQueue<>();
-        Together.Running<?> first = queue(
-                node,
-                () -> node.optimisticUpdate(topic, state -> {
-                    inBatch.pass();
-                    return state.plus(1);
-                }));
-        Together.Running<?> pooled = queue(node, () -> {
+        Together.Running<?> first = queue(() -> node.optimisticUpdate(topic, state -> {
+            inBatch.pass();
+            return state.plus(1);
+        }));
+        Together.Running<?> pooled = queue(() -> {
             assertThatThrownBy(() -> node.optimisticUpdate(topic, state -> noting(runs, "ended", state)))
                     .isInstanceOf(NotAppliedException.class);
             assertThat(Thread.interrupted()).isTrue();
@@ -133,9 +132,9 @@ abstract class FunctionThreadConformance {
         SyncService node = as("main", nodes()::open);
         Gate gate = as("ann", () -> nodes().occupy(node, topic));
         UnaryOperator<Counter> signing = state -> state.noting(user() + " ");
-        var before = queue(node, () -> as("bob", () -> node.optimisticUpdate(topic, signing)));
+        var before = queue(() -> as("bob", () -> node.optimisticUpdate(topic, signing)));
         CompletableFuture<?> queued = as("cid", () -> node.optimisticUpdateAsync(topic, signing));
-        var after = queue(node, () -> as("dee", () -> node.optimisticUpdate(topic, signing)));
+        var after = queue(() -> as("dee", () -> node.optimisticUpdate(topic, signing)));
 
         gate.open();
 
@@ -166,12 +165,10 @@ abstract class FunctionThreadConformance {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
         List<Together.Running<?>> callers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            callers.add(queue(
-                    node,
-                    () -> node.optimisticUpdate(topic, state -> {
-                        threads.add(Thread.currentThread());
-                        return state.plus(1);
-                    })));
+            callers.add(queue(() -> node.optimisticUpdate(topic, state -> {
+                threads.add(Thread.currentThread());
+                return state.plus(1);
+            })));
         }
 
         gate.open();
@@ -184,14 +181,6 @@ abstract class FunctionThreadConformance {
                         .value())
                 .as("the result on a node without the option")
                 .isEqualTo(Counter.of(9));
-    }
-
-    /** Starts a thread, and waits until its write is pending. */
-    private static <R> Together.Running<R> queue(SyncService node, Callable<R> call) {
-        long pending = node.status().pendingUpdates();
-        Together.Running<R> caller = Together.start("caller-" + pending, call);
-        eventually().until(() -> node.status().pendingUpdates() > pending);
-        return caller;
     }
 
     private static Counter noting(Queue<String> runs, String name, Counter state) {

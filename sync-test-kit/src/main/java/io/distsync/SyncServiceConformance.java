@@ -97,6 +97,33 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Slow update functions")
+    class SlowFunctions extends SlowFunctionConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Updates of several keys")
+    class UpdateAll extends UpdateAllConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
+    @DisplayName("Concurrent commits and additions")
+    class SharedCommits extends SharedCommitConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Updates that return the previous value")
     class GetAndUpdate extends GetAndUpdateConformance {
         @Override

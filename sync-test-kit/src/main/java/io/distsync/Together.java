@@ -1,8 +1,10 @@
 package io.distsync;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -44,6 +46,19 @@ public final class Together {
         thread.setDaemon(true);
         thread.start();
         return new Running<>(thread, task);
+    }
+
+    /** Starts a thread, and waits until it is parked in a write. The number of pending writes is only an estimate while they move. */
+    static <R> Running<R> queue(Callable<R> call) {
+        Running<R> caller = start("caller", call);
+        eventually().until(() -> {
+            StackTraceElement[] stack = caller.thread.getStackTrace();
+            return stack.length > 0
+                    && stack[0].getMethodName().equals("park")
+                    && Arrays.stream(stack)
+                            .anyMatch(frame -> frame.getClassName().endsWith(".UpdatePipeline"));
+        });
+        return caller;
     }
 
     /** A started thread and its result. */

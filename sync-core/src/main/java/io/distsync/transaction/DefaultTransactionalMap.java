@@ -10,6 +10,8 @@ import io.distsync.backend.Selection;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.transaction.JoinedCalls.Access;
 import io.distsync.version.Version;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -30,6 +32,11 @@ record DefaultTransactionalMap<V>(RecipeMap<V> map, JoinedCalls calls) implement
     @Override
     public Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease) {
         return calls.call(map, Access.WRITE, joined -> joined.update(key, update, lease));
+    }
+
+    @Override
+    public Map<String, V> updateAll(Collection<String> keys, Consumer<Map<String, V>> function, LeaseOptions lease) {
+        return calls.call(map, Access.WRITE, joined -> joined.updateAll(keys, function, lease));
     }
 
     @Override

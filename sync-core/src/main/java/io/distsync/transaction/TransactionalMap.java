@@ -9,6 +9,8 @@ import io.distsync.SyncMap;
 import io.distsync.Versioned;
 import io.distsync.backend.Selection;
 import io.distsync.version.Version;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -38,6 +40,14 @@ public interface TransactionalMap<V> {
 
     /** Replaces the value with the result of a function, and applies the lease options. */
     Versioned<V> update(String key, UnaryOperator<V> update, LeaseOptions lease);
+
+    /** Lets a function change, add and remove the named entries together. An entry that stays keeps its time to live. */
+    default Map<String, V> updateAll(Collection<String> keys, Consumer<Map<String, V>> function) {
+        return updateAll(keys, function, LeaseOptions.keep());
+    }
+
+    /** Updates the named entries together, and applies the lease options to each entry that the function puts or changes. */
+    Map<String, V> updateAll(Collection<String> keys, Consumer<Map<String, V>> function, LeaseOptions lease);
 
     /** Writes the entry unconditionally, without a time to live. */
     default Versioned<V> put(String key, V value) {

@@ -2,7 +2,6 @@ package io.distsync.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -13,7 +12,6 @@ import io.distsync.Topic;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.error.RejectedException;
 import io.distsync.internal.backend.SimulatedConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -115,8 +113,7 @@ class WebSerializersTest {
     }
 
     @Test
-    void additionToALongThatWasWrittenAsTextNamesTheCause() {
-
+    void additionToALongThatWasWrittenAsText() {
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SyncBackend remote = new SimulatedConnection(store, Duration.ZERO);
                 SyncService node = SyncService.builder(remote)
@@ -125,10 +122,9 @@ class WebSerializersTest {
             SyncMap<Long> stock = node.map(Topic.of("stock", Long.class));
             stock.put("tea", 5L);
 
-            assertThatThrownBy(() -> stock.commit(commit -> commit.add("tea", 1)))
-                    .isInstanceOf(RejectedException.class)
-                    .hasMessageContainingAll("'tea'", "longs as text", "update(key");
-            assertThat(stock.update("tea", count -> count + 1).value()).isEqualTo(6);
+            stock.commit(commit -> commit.add("tea", 1));
+
+            assertThat(stock.update("tea", count -> count + 1).value()).isEqualTo(7);
         }
     }
 

@@ -49,13 +49,21 @@ class MapExamplesTest {
         accounts.put("bob", 0L);
         accounts.update("bob", balance -> balance + 5);
 
-        CommitOutcome<Long> transfer = accounts.commit(commit -> commit.expectExists("alice")
-                .expectExists("bob")
-                .add("alice", -10)
-                .add("bob", 10));
+        Map<String, Long> balances = accounts.updateAll(List.of("alice", "bob"), entries -> {
+            long balance = entries.getOrDefault("alice", 0L);
+            if (balance < 10) {
+                throw new IllegalStateException("insufficient funds");
+            }
+            entries.put("alice", balance - 10);
+            entries.merge("bob", 10L, Long::sum);
+        });
 
-        assertThat(transfer.isCommitted()).isTrue();
-        assertThat(cluster.stored(accounts)).isEqualTo(Map.of("alice", 90L, "bob", 15L));
+        CommitOutcome<Long> bonus =
+                accounts.commit(commit -> commit.expectExists("bob").add("bob", 10));
+
+        assertThat(balances).isEqualTo(Map.of("alice", 90L, "bob", 15L));
+        assertThat(bonus.isCommitted()).isTrue();
+        assertThat(cluster.stored(accounts)).isEqualTo(Map.of("alice", 90L, "bob", 25L));
     }
 
     @Test

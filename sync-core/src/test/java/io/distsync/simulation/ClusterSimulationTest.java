@@ -101,7 +101,8 @@ class ClusterSimulationTest {
                     new LockWorkload(world),
                     new HolderReadWorkload(world),
                     new ElectionWorkload(world),
-                    new JobWorkload(world));
+                    new JobWorkload(world),
+                    new TransferWorkload(world));
             Consumer<SimulatedNode> application = node -> workloads.forEach(workload -> workload.start(node));
             for (int i = 0; i < world.sizes.nodes(); i++) {
                 world.start(String.valueOf((char) ('a' + i)), application);

@@ -20,6 +20,7 @@ public final class MapWorkloads {
 
     private static final int THREADS = 16;
     private static final int ENTRIES = 100_000;
+    private static final int ACCOUNTS = 1_000;
 
     private MapWorkloads() {}
 
@@ -53,6 +54,22 @@ public final class MapWorkloads {
                             percentile,
                             updates -> verify(maps.get(0), ENTRIES, updates));
                 });
+    }
+
+    /** Sixteen threads of each node change two of 1,000 accounts together. The first of them is random or always the same. */
+    public static Workload<Supplier<SharedMap>> transfers(boolean isHot) {
+        String title = isHot ? "One hot account" : "Random accounts";
+        return new Workload<>(isHot ? "transfers-hot" : "transfers", title, Metric.RATE, (fleet, node) -> {
+            List<SharedMap> maps = fleet.each(node);
+            List<String> keys = fill(maps.get(0), ACCOUNTS);
+            maps.forEach(SharedMap::preload);
+            Stream<Runnable> transfers = maps.stream().map(map -> () -> {
+                int from = isHot ? 0 : ThreadLocalRandom.current().nextInt(ACCOUNTS);
+                int to = (from + ThreadLocalRandom.current().nextInt(1, ACCOUNTS)) % ACCOUNTS;
+                map.transfer(keys.get(from), keys.get(to));
+            });
+            return Workload.rate(fleet, transfers, THREADS, count -> verify(maps.get(0), ACCOUNTS, 2 * count));
+        });
     }
 
     /** One thread writes a table of 10,000 rows with one call. Each call changes every row. */

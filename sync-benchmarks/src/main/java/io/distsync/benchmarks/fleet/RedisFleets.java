@@ -34,6 +34,8 @@ public final class RedisFleets {
         List<Mode.Peer<Store>> scripts = scripts(ScriptStore::reading, ScriptStore::publishing);
         List<Mode.Peer<Supplier<SharedMap>>> hashes = List.of(
                 REPLICATED, new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start), COMPARE_AND_SET);
+        List<Mode.Peer<Supplier<SharedMap>>> watching =
+                List.of(REPLICATED, new Mode.Peer<>("`WATCH`", WatchedKeys::start));
         return List.of(
                 mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, scripts),
                 mode.compare(Workload.topics(), 1, ServiceStore::onRedis, scripts),
@@ -45,6 +47,8 @@ public final class RedisFleets {
                 mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, hashes),
                 mode.compare(MapWorkloads.randomArrivals(50), 1, RedisFleets::maps, hashes),
                 mode.compare(MapWorkloads.randomArrivals(99), 1, RedisFleets::maps, hashes),
+                mode.compare(MapWorkloads.transfers(true), 3, RedisFleets::maps, watching),
+                mode.compare(MapWorkloads.transfers(false), 3, RedisFleets::maps, watching),
                 mode.compare(Workload.state(), 30, ServiceStore::onRedis, scripts));
     }
 

@@ -6,6 +6,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.benchmarks.state.AppState;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -46,6 +47,11 @@ public record ServiceMap(SyncMap<AppState> map, boolean hasReplica) implements S
     @Override
     public void increment(String key) {
         map.update(key, AppState::incremented);
+    }
+
+    @Override
+    public void transfer(String from, String to) {
+        map.updateAll(List.of(from, to), entries -> entries.replaceAll((key, state) -> state.incremented()));
     }
 
     @Override

@@ -24,6 +24,11 @@ public interface SharedMap {
     /** Increments the counter of an existing entry, and waits until the store has the new value. */
     void increment(String key);
 
+    /** Increments the counters of two existing entries atomically, as a transfer changes two accounts. */
+    default void transfer(String from, String to) {
+        throw new UnsupportedOperationException("This contender has no transfers");
+    }
+
     /** Reads all values from the store. */
     Collection<String> fetchAll();
 

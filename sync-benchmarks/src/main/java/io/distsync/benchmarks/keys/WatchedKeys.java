@@ -6,6 +6,7 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.lettuce.core.api.StatefulConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -63,6 +64,24 @@ public record WatchedKeys(Fixture fixture, StringRedisTemplate redis) implements
                     redis.convertAndSend(CHANNEL, next);
                 } while (redis.exec().isEmpty());
                 return next;
+            }
+        });
+    }
+
+    @Override
+    public void transfer(String from, String to) {
+        List<String> keys = List.of(from, to);
+        redis.execute(new SessionCallback<List<String>>() {
+            @Override
+            public <K, V> List<String> execute(RedisOperations<K, V> sameTemplate) {
+                do {
+                    redis.watch(keys);
+                    List<String> values = redis.opsForValue().multiGet(keys);
+                    redis.multi();
+                    redis.opsForValue()
+                            .multiSet(Map.of(from, SharedMap.next(values.get(0)), to, SharedMap.next(values.get(1))));
+                } while (redis.exec().isEmpty());
+                return keys;
             }
         });
     }

@@ -36,6 +36,7 @@ public final class FiguresPage {
         LOOPBACK,
         OVERLOAD,
         KEYS,
+        TRANSFERS,
         CALLS,
         LIBRARIES;
 
@@ -99,6 +100,12 @@ public final class FiguresPage {
                         MapTable.HEADER,
                         fleets.randomArrivals().stream().flatMap(MapTable::rows));
             }
+            case TRANSFERS ->
+                fill(
+                        PERFORMANCE,
+                        "transfers",
+                        MapTable.HEADER,
+                        fleets.transfers().stream().flatMap(MapTable::rows));
             case CALLS ->
                 fill(
                         PERFORMANCE,

@@ -94,6 +94,17 @@ final class FleetRuns {
                 .toList();
     }
 
+    List<Figures> transfers() {
+        List<Figures> rows = new ArrayList<>();
+        for (String store : List.of("redis", "postgres")) {
+            new Rounds(0, 15, turn).run(find(store + "-transfers", 3, Duration.ZERO));
+            for (String workload : List.of("-transfers-hot", "-transfers")) {
+                rows.add(measure(find(store + workload, 3, DELAY), new Rounds(5, 5, turn)));
+            }
+        }
+        return rows;
+    }
+
     List<FleetRow> singleNodes() {
         return SINGLE_NODES.stream()
                 .map(name -> row(name, 1, new Rounds(warmUpRounds(name), 5, turn.dividedBy(2))))

@@ -6,6 +6,7 @@ import io.distsync.benchmarks.fleet.MapWorkloads;
 import io.distsync.benchmarks.fleet.Mode;
 import io.distsync.benchmarks.fleet.Workload;
 import io.distsync.benchmarks.keys.ServiceMap;
+import io.distsync.benchmarks.keys.SharedMap;
 import io.distsync.benchmarks.lock.ServiceLock;
 import io.distsync.benchmarks.lock.SharedLock;
 import io.distsync.benchmarks.runner.Comparison;
@@ -49,16 +50,23 @@ public final class PostgresFleets {
         return Stream.of(
                 mode.compare(Workload.singleThread(), 1, states, optimistic),
                 mode.compare(Workload.topics(), 1, states, optimistic),
-                mode.compare(
-                        MapWorkloads.randomKeys(),
-                        3,
-                        services.andThen(ServiceMap::of),
-                        List.of(
-                                new Mode.Peer<>(ServiceMap.WITH_REPLICA, services.andThen(ServiceMap::replicated)),
-                                new Mode.Peer<>("SELECT and UPDATE", nodes(OptimisticTable::open)))),
+                onMaps(MapWorkloads.randomKeys(), "SELECT and UPDATE"),
+                onMaps(MapWorkloads.transfers(true), "FOR UPDATE"),
+                onMaps(MapWorkloads.transfers(false), "FOR UPDATE"),
                 oneState(Workload.state()),
                 oneLock(Workload.lock(), 30),
                 oneLock(Workload.freeLock(), 1));
+    }
+
+    private Comparison onMaps(Workload<Supplier<SharedMap>> workload, String peer) {
+        Function<Fleet, Supplier<SyncService>> services = nodes(Database::service);
+        return mode.compare(
+                workload,
+                3,
+                services.andThen(ServiceMap::of),
+                List.of(
+                        new Mode.Peer<>(ServiceMap.WITH_REPLICA, services.andThen(ServiceMap::replicated)),
+                        new Mode.Peer<>(peer, nodes(OptimisticTable::open))));
     }
 
     private Comparison oneState(Workload<Store> workload) {

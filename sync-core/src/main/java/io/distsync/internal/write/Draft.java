@@ -78,9 +78,10 @@ final class Draft<T> {
                 || isTooLarge();
     }
 
-    /** Returns whether the payloads exceed the size limit of a commit. */
+    /** Returns whether the payloads exceed the size limit of a commit, or the checks or mutations their number. */
     boolean isTooLarge() {
-        return payloadBytes > format.limits().maxPayloadBytes();
+        return payloadBytes > format.limits().maxPayloadBytes()
+                || Math.max(checks.size(), mutations.size()) > Limits.MAX_MUTATIONS;
     }
 
     /** Returns the payload that an entry of this draft has after the commit. */
@@ -128,7 +129,7 @@ final class Draft<T> {
         return entry(key);
     }
 
-    private DraftEntry entry(String key) {
+    DraftEntry entry(String key) {
         if (firstEntry == null) {
             firstEntry = new DraftEntry(key);
         }

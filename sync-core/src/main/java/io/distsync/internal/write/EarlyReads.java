@@ -25,7 +25,7 @@ final class EarlyReads {
     <T> void start(FunctionOperation<T, ?> function, CommitPlanner<T> planner, Throttle throttle) {
         String key = function.key();
         int generation = planner.cache().generation();
-        if (function.grant() > 0 || !planner.needsRead(function) || !tryEnter(key)) {
+        if (function.grant() > 0 || function.keys().size() > 1 || !planner.needsRead(function) || !tryEnter(key)) {
             return;
         }
         FunctionMemory memory = function.client().functionMemory();
@@ -39,7 +39,8 @@ final class EarlyReads {
                     leave(key);
                     return page != null
                                     && page.entries().stream()
-                                            .allMatch(entry -> memory.tryHold(function, entry.payload()))
+                                            .allMatch(entry ->
+                                                    memory.tryHold(function, FunctionMemory.sizeOf(entry.payload())))
                             ? page
                             : null;
                 });

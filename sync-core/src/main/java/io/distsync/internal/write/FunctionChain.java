@@ -66,7 +66,7 @@ final class FunctionChain<T> {
         }
         FunctionOperation<T, ?> only = remaining.isEmpty() ? null : (FunctionOperation<T, ?>) remaining.get(0);
         if (only != null && only == host && !only.isDone()) {
-            only.runOnCarriedEntry();
+            only.runOnCarriedEntries();
             return null;
         }
         return only;

@@ -40,6 +40,10 @@ final class FunctionMemory {
         this.window = window;
     }
 
+    static long sizeOf(@Nullable Payload value) {
+        return value == null ? 0 : Math.max(0, value.knownSize());
+    }
+
     /** Reserves the expected size of the function's values. Returns {@code null}, or a future for the moment at which it has done so. */
     @Nullable
     CompletableFuture<?> request(FunctionOperation<?, ?> function) {
@@ -70,9 +74,8 @@ final class FunctionMemory {
                 : Math.max(function.largestValue(), typicalBytes);
     }
 
-    /** Adjusts the reservation to an entry or a result. Returns {@code false} if the function must drop that value and request again. */
-    boolean tryHold(FunctionOperation<?, ?> function, @Nullable Payload value) {
-        long bytes = window == null || value == null ? 0 : value.knownSize();
+    /** Adjusts the reservation to the entries or the result. Returns {@code false} if the function must drop them and request again. */
+    boolean tryHold(FunctionOperation<?, ?> function, long bytes) {
         if (window == null || (bytes < MIN_COUNTED_BYTES && typicalBytes == 0)) {
             return true;
         }

@@ -54,40 +54,46 @@ final class HolderReads<T> {
     Set<String> unconfirmedKeys(List<WriteOperation<T, ?>> batch) {
         Set<String> keys = Set.of();
         for (int i = 0; i < batch.size(); i++) {
-            if (batch.get(i) instanceof FunctionOperation<T, ?> function
-                    && function.grant() > 0
-                    && needsRead(function)) {
-                keys = keys.isEmpty() ? new LinkedHashSet<>() : keys;
-                keys.add(function.key());
+            WriteOperation<T, ?> write = batch.get(i);
+            for (int k = 0;
+                    grantOf(write) > 0
+                            && !write.isDone()
+                            && k < write.requiredKeys().size();
+                    k++) {
+                String key = write.requiredKeys().get(k);
+                if (needsRead(key, grantOf(write))) {
+                    keys = keys.isEmpty() ? new LinkedHashSet<>() : keys;
+                    keys.add(key);
+                }
             }
         }
         return keys;
     }
 
-    private boolean needsRead(FunctionOperation<T, ?> function) {
-        CachedEntry entry = cache.get(function.key());
-        Confirmed known = confirmed == null ? null : confirmed.get(function.key());
-        return entry != null
-                && !function.isDone()
-                && (known == null || known.grant < function.grant() || !known.covers(entry));
+    private boolean needsRead(String key, long grant) {
+        CachedEntry entry = cache.get(key);
+        Confirmed known = confirmed == null ? null : confirmed.get(key);
+        return entry != null && (known == null || known.grant < grant || !known.covers(entry));
     }
 
     /** Records a read that the batch has started, once the cache has its result. */
     void onRead(List<WriteOperation<T, ?>> batch, Set<String> keys) {
         for (WriteOperation<T, ?> write : batch) {
             long grant = grantOf(write);
-            String key = write.requiredKey();
-            if (grant > 0 && key != null && keys.contains(key)) {
-                confirmed = confirmed == null ? new LinkedHashMap<>(4, 0.75f, true) : confirmed;
-                confirmed.merge(
-                        key,
-                        new Confirmed(
-                                grant, Objects.requireNonNull(cache.get(key)).version()),
-                        (known, read) -> new Confirmed(Math.max(known.grant, read.grant), read.version));
-                if (confirmed.size() > MAX_KEYS) {
-                    confirmed.remove(confirmed.keySet().iterator().next());
-                }
+            if (grant > 0) {
+                write.requiredKeys().stream().filter(keys::contains).forEach(key -> confirm(key, grant));
             }
+        }
+    }
+
+    private void confirm(String key, long grant) {
+        confirmed = confirmed == null ? new LinkedHashMap<>(4, 0.75f, true) : confirmed;
+        confirmed.merge(
+                key,
+                new Confirmed(grant, Objects.requireNonNull(cache.get(key)).version()),
+                (known, read) -> new Confirmed(Math.max(known.grant, read.grant), read.version));
+        if (confirmed.size() > MAX_KEYS) {
+            confirmed.remove(confirmed.keySet().iterator().next());
         }
     }
 

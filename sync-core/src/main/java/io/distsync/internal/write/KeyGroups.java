@@ -33,7 +33,7 @@ record KeyGroups<T>(List<List<WriteOperation<T, ?>>> chains, List<WriteOperation
             return null;
         }
         WriteOperation<T, ?> only = batch.get(0);
-        return mayLeave(only) && !((FunctionOperation<T, ?>) only).hasRunOn(cache) && !turns.hasTurn(only)
+        return mayLeave(only) && !((FunctionOperation<T, ?>) only).hasRunOn(cache, Set.of()) && !turns.hasTurn(only)
                 ? new KeyGroups<>(List.of(batch), List.of())
                 : null;
     }
@@ -63,8 +63,7 @@ record KeyGroups<T>(List<List<WriteOperation<T, ?>>> chains, List<WriteOperation
                 }
             }
             FunctionOperation<T, ?> function = write instanceof FunctionOperation<T, ?> same ? same : null;
-            boolean needsRun = followsRun
-                    || (function != null && !(earlier == null ? function.hasRunOn(cache) : function.hasRun()));
+            boolean needsRun = followsRun || (function != null && !function.hasRunOn(cache, byKey.keySet()));
             Group<T> own;
             if (stays[i] || (function != null && !needsRun)) {
                 own = ready;

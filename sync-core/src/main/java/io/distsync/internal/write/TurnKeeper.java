@@ -8,6 +8,7 @@ import io.distsync.backend.Turns;
 import io.distsync.internal.concurrent.CombiningLock;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,10 @@ final class TurnKeeper<T> {
      * Cycles. A node that cannot commit must not wait for one turn while it occupies another. A batch that waits in line
      * therefore gives up the topic's other places, and the writes that a function starts in the meantime take no turns.
      *
+     * Several keys. The store orders all places of a topic, so {a, b} and {b, a} cannot deadlock. A write that steps aside claims only its
+     * contended keys, so that the transfers from one account share a place and a commit. If another key proves contended too, the write
+     * leaves that turn and takes one place for all its keys. It never keeps one turn while it waits for another.
+     *
      * Threads. Any thread may call hasPlace(), waitingCount() and close(). Only the combiner calls the other instance methods.
      */
 
@@ -47,6 +52,9 @@ final class TurnKeeper<T> {
 
     /** The turns of the writes that have stepped aside, by {@link #groupOf group}. */
     private final Map<Object, Turn<T>> aside = new ConcurrentHashMap<>();
+
+    /** The number of these turns for each key. */
+    private final Map<String, Integer> keysAside = new HashMap<>();
 
     /** The contended keys that this node has written out of turn since its last turn. */
     private final Set<String> overtaken = new HashSet<>();
@@ -141,18 +149,33 @@ final class TurnKeeper<T> {
 
     /** The version that a conditional write expects would be outdated after a wait. It may therefore overtake a queue once. */
     private boolean mustWait(Turns store, WriteOperation<T, ?> write) {
-        boolean contended = write.isConditional()
-                ? !overtaken.isEmpty()
-                        && write.keys().stream().anyMatch(key -> overtaken.contains(key) && isContended(store, key))
-                : write instanceof BatchableOperation<T, ?> single && isContended(store, single.key());
-        return (contended || write.needsTurn())
-                && write.waiting() != WriteOperation.Waiting.NEVER
-                && !write.isDone()
-                && !hasTurn(write);
+        boolean lacksTurn = write.isConditional()
+                ? (write.needsTurn() || hasOvertaken(store, write)) && !hasTurn(write)
+                : lacksTurn(store, write);
+        return lacksTurn && write.waiting() != WriteOperation.Waiting.NEVER && !write.isDone();
+    }
+
+    private boolean hasOvertaken(Turns store, WriteOperation<T, ?> write) {
+        return !overtaken.isEmpty()
+                && write.keys().stream().anyMatch(key -> overtaken.contains(key) && isContended(store, key));
+    }
+
+    /** A turn for one key lets no write overtake the queue of another. */
+    private boolean lacksTurn(Turns store, WriteOperation<T, ?> write) {
+        List<String> keys = write.retriedKeys();
+        for (int i = 0; i < keys.size(); i++) {
+            String key = keys.get(i);
+            if ((isContended(store, key)
+                            || (write.needsTurn() && write.claimedKeys().contains(key)))
+                    && !hasTurn(key)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isContended(Turns store, String key) {
-        return aside.containsKey(key)
+        return keysAside.containsKey(key)
                 || store.isContended(client.format().topic().name(), key);
     }
 
@@ -165,13 +188,17 @@ final class TurnKeeper<T> {
     }
 
     private void stepAside(Turns store, WriteOperation<T, ?> write) {
-        write.markNeedsTurn();
+        write.claim(write.retriedKeys().stream()
+                .filter(key -> isContended(store, key))
+                .toList());
+        forget(List.of(write));
         Turn<T> turn = aside.get(groupOf(write));
         if (turn != null) {
             turn.writes().add(write);
         } else {
-            turn = newTurn(store, List.of(write));
+            turn = newTurn(store, List.of(write), write.claimedKeys().stream());
             aside.put(groupOf(write), turn);
+            turn.keys().forEach(key -> keysAside.merge(key, 1, Integer::sum));
             var unused = turn.await().thenRun(() -> resubmit.accept(write));
         }
         if (client.isAborted()) {
@@ -179,17 +206,24 @@ final class TurnKeeper<T> {
         }
     }
 
-    /** Writes share a place if they can share a commit and have the same key. */
+    /** Writes share a place if they can share a commit and claim the same keys. */
     private static Object groupOf(WriteOperation<?, ?> write) {
-        return write instanceof BatchableOperation<?, ?> single && write.sharesCommit() ? single.key() : write;
+        return write.sharesCommit() && !write.retriedKeys().isEmpty()
+                ? new Group(write instanceof BatchableOperation, Set.copyOf(write.claimedKeys()))
+                : write;
     }
+
+    private record Group(boolean isDrafted, Set<String> keys) {}
 
     /** Replaces each write that has entered the queue again with its whole group. */
     private List<WriteOperation<T, ?>> withReturnedWrites(List<WriteOperation<T, ?>> batch) {
         List<WriteOperation<T, ?>> all = new ArrayList<>();
         for (WriteOperation<T, ?> write : batch) {
-            Turn<T> turn = aside.get(groupOf(write));
+            Turn<T> turn = write.needsTurn() ? aside.get(groupOf(write)) : null;
             if (turn != null && turn.writes().peek() == write) {
+                turn.keys()
+                        .forEach(
+                                key -> keysAside.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1));
                 held = Stream.concat(held.stream(), Stream.of(turn)).toList();
                 aside.remove(groupOf(write));
                 all.addAll(turn.writes());
@@ -210,7 +244,7 @@ final class TurnKeeper<T> {
         }
         List<WriteOperation<T, ?>> batch = withReturnedWrites(Batches.extend(given, lock));
         held.forEach(Turn::leave);
-        Turn<T> turn = newTurn(store, batch);
+        Turn<T> turn = newTurn(store, batch, batch.stream().flatMap(write -> write.keys().stream()));
         held = List.of(turn);
         client.recordContention();
         return new Admission<>(batch, turn.await().thenApply(started -> turn));
@@ -222,13 +256,9 @@ final class TurnKeeper<T> {
         return List.copyOf(withReturnedWrites(Batches.extend(batch, lock)));
     }
 
-    private Turn<T> newTurn(Turns store, List<WriteOperation<T, ?>> writes) {
+    private Turn<T> newTurn(Turns store, List<WriteOperation<T, ?>> writes, Stream<String> wanted) {
         slice.onQueued(client.context().time().nanos());
-        List<String> keys = writes.stream()
-                .flatMap(write -> write.keys().stream())
-                .distinct()
-                .limit(Limits.MAX_MUTATIONS)
-                .toList();
+        List<String> keys = wanted.distinct().limit(Limits.MAX_MUTATIONS).toList();
         return new Turn<>(
                 client.context(),
                 store,
@@ -265,11 +295,11 @@ final class TurnKeeper<T> {
     void onConflict(List<WriteOperation<T, ?>> batch, CommitResult.Conflict conflict) {
         held.stream().filter(turn -> !turn.hasEnded()).forEach(Turn::afterConflict);
         Set<String> lost = conflict.failed().stream()
-                .map(failed -> ((Check.VersionIs) failed.check()).key())
+                .flatMap(failed ->
+                        failed.check() instanceof Check.VersionIs check ? Stream.of(check.key()) : Stream.empty())
                 .collect(Collectors.toSet());
         for (WriteOperation<T, ?> write : batch) {
-            if (write.conflicts() >= CONFLICTS_BEFORE_TURN && lost.containsAll(write.keys())) {
-                write.markNeedsTurn();
+            if (write.conflicts() >= CONFLICTS_BEFORE_TURN && write.claimIfLost(lost)) {
                 client.recordContention();
             }
         }
@@ -278,7 +308,9 @@ final class TurnKeeper<T> {
     /** Records that other nodes have replaced the whole log within one round trip. They probably write the same keys. */
     void onOutrun(List<WriteOperation<T, ?>> batch) {
         held.stream().filter(turn -> !turn.hasEnded()).forEach(Turn::afterConflict);
-        batch.stream().filter(BatchableOperation.class::isInstance).forEach(WriteOperation::markNeedsTurn);
+        batch.stream()
+                .filter(write -> !write.retriedKeys().isEmpty())
+                .forEach(write -> write.claim(write.retriedKeys()));
     }
 
     void onCommitted(List<WriteOperation<T, ?>> batch, Commit commit, CommitResult.Committed committed) {

@@ -7,6 +7,7 @@ import io.distsync.internal.value.Mutability;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,19 +44,23 @@ record UpdateRun<T>(T result, @Nullable Payload changed) {
             return onMutable(format, decoded, stored, function);
         }
 
-        return after == null
-                ? null
-                : new UpdateRun<>(
-                        after, Content.isSame(before, after) ? null : payloadIfChanged(format, after, stored));
+        return after == null ? null : ending(format, stored, after, Content.isSame(before, after));
     }
 
     private static <T> @Nullable UpdateRun<T> onMutable(
             TopicFormat<T> format, T before, @Nullable Payload stored, Function<T, ? extends @Nullable T> function) {
         Content original = Content.of(before);
         T after = function.apply(before);
-        return after == null
-                ? null
-                : new UpdateRun<>(after, original.matches(after) ? null : payloadIfChanged(format, after, stored));
+        return after == null ? null : ending(format, stored, after, original.matches(after));
+    }
+
+    /** Returns a test for the content that the value has now. */
+    static <T> Predicate<T> unchangedFrom(T before) {
+        return Mutability.isImmutable(before) ? after -> Content.isSame(before, after) : Content.of(before)::matches;
+    }
+
+    static <T> UpdateRun<T> ending(TopicFormat<T> format, @Nullable Payload stored, T after, boolean isUnchanged) {
+        return new UpdateRun<>(after, isUnchanged ? null : payloadIfChanged(format, after, stored));
     }
 
     /** Different objects have the same bytes if they differ only in what the codec omits or converts. */

@@ -1,0 +1,273 @@
+package io.distsync;
+
+import static io.distsync.Nodes.failureOf;
+import static io.distsync.Together.queue;
+import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.distsync.ScriptedBackend.Held;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.error.DeadlineExceededException;
+import io.distsync.error.ServiceClosedException;
+import io.distsync.lock.SyncLocks;
+import io.distsync.time.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts the requests, runs and bytes of the functions that run outside the pipeline's lock. */
+class ParallelFunctionsTest extends ScriptedStoreTestBase {
+
+    private final AtomicLong nanos = new AtomicLong();
+
+    @Test
+    @DisplayName("S50: functions that have waited for a slow one on their key still share commits")
+    void waitersShareCommits() {
+        SyncMap<Counter> map = nodes.open().map(nodes.counters());
+        Gate gate = nodes.gate();
+        List<Together.Running<?>> callers =
+                new ArrayList<>(List.of(Together.start("slow", () -> map.update("key", behind(gate)))));
+        gate.awaitArrival();
+        AtomicInteger runs = new AtomicInteger();
+        for (int i = 0; i < 30; i++) {
+            callers.add(queue(() -> map.update("key", value -> value.plus(runs.incrementAndGet() > 0 ? 1 : 0))));
+        }
+
+        gate.open();
+
+        callers.forEach(Together.Running::result);
+        assertThat(map.asMap()).containsEntry("key", Counter.of(31));
+        assertThat(runs).hasValue(30);
+        assertThat(connection().attempts()).hasSizeLessThan(10);
+    }
+
+    @Test
+    @DisplayName("S50: a function does not run again because the node has forgotten its entry in the meantime")
+    void slowFunctionKeepsItsEntry() {
+        Topic<Counter> topic = nodes.counters();
+        nodes.rival(topic, "slow", Counter.of(1));
+        SyncMap<Counter> map = nodes.open().map(topic);
+        Gate gate = nodes.gate();
+        AtomicInteger runs = new AtomicInteger();
+        var slow = Together.start(
+                "slow", () -> map.update("slow", value -> behind(gate).apply(value.plus(runs.incrementAndGet()))));
+        gate.awaitArrival();
+        IntStream.range(0, 600).forEach(i -> map.put("key" + i, Counter.ZERO));
+
+        gate.open();
+
+        assertThat(slow.result().value()).isEqualTo(Counter.of(3));
+        assertThat(connection().reads()).isOne();
+    }
+
+    @Test
+    @DisplayName("S50: an update reads its entry while the commit of another key is in flight")
+    void readsBesideACommit() {
+        SyncMap<Counter> map = nodes.open().map(nodes.counters());
+        Held held = new Held();
+        connection().next(held);
+        var unused = map.putAsync("other", Counter.ZERO);
+        held.awaitArrival();
+
+        var update = queue(() -> map.update("key", value -> value.plus(1)));
+
+        assertThat(connection().reads()).isOne();
+        held.release();
+        assertThat(update.result().value()).isEqualTo(Counter.of(1));
+        assertThat(connection().reads()).isOne();
+    }
+
+    @Test
+    @DisplayName("S33: a function does not start from an early read that misses an earlier commit of its node")
+    void earlyReadMissesNoOwnCommit() {
+        SyncMap<Counter> map = nodes.open().map(nodes.counters());
+        Held held = new Held();
+        connection().next(held);
+        var unused = map.commitAsync(commit -> commit.put("key", Counter.of(5)));
+        held.awaitArrival();
+        List<Counter> seen = new CopyOnWriteArrayList<>();
+        var update = queue(() -> map.updateIfPresent("key", value -> value.plus(seen.add(value) ? 1 : 0)));
+
+        held.release();
+
+        assertThat(update.result()).map(Versioned::value).contains(Counter.of(6));
+        assertThat(connection().attempts()).hasSize(2);
+        assertThat(seen).containsExactly(Counter.of(5));
+    }
+
+    @Test
+    @DisplayName("L22: a holder's function does not start from the outdated result of a plain update in its batch")
+    void holderBehindAPlainUpdate() {
+        Topic<Counter> topic = nodes.counters();
+        SyncService node = nodes.open();
+        SyncMap<Counter> map = node.map(topic);
+        map.put("voucher", Counter.of(50));
+        nodes.commit(topic, List.of(), Mutation.delete("voucher"));
+        List<Optional<Counter>> seen = new CopyOnWriteArrayList<>();
+        try (SyncLocks locks = SyncLocks.using(node)) {
+            Gate granted = nodes.gate();
+            var holder = Together.start(
+                    "holder",
+                    () -> locks.withLock("lock", BOUND, grant -> {
+                        granted.pass();
+                        return map.compute("voucher", value -> seen.add(value) ? value : Optional.empty());
+                    }));
+            granted.awaitArrival();
+            Gate occupant = nodes.occupy(node, topic);
+            var plain = queue(() -> map.updateIfPresent("voucher", value -> value.plus(1)));
+            long pending = node.status().pendingUpdates();
+            granted.open();
+            eventually().until(() -> node.status().pendingUpdates() > pending);
+
+            occupant.open();
+
+            assertThat(List.of(plain.result(), holder.result())).containsOnly(Optional.empty());
+        }
+        assertThat(seen).containsOnly(Optional.empty());
+    }
+
+    @ParameterizedTest(name = "entries exist: {0}")
+    @ValueSource(booleans = {true, false})
+    @DisplayName("S50: the functions of large values wait for memory, and all succeed")
+    void largeValuesWaitForMemory(boolean exist) {
+        int callers = 20;
+        Counter large = new Counter(0, "x".repeat(10_000));
+        Topic<Counter> topic = nodes.counters();
+        SyncService node = nodes.open();
+        SyncMap<Counter> map = node.map(topic);
+        for (int i = 0; exist && i < callers; i++) {
+            nodes.rival(topic, "key" + i, large);
+        }
+        if (!exist) {
+            map.update("first", value -> large);
+        }
+        nodes.budgetOf(node).setViewLimit(6 * 3 * 4 * 10_100L); // three functions, with four copies each
+        Gate gate = nodes.gate();
+        AtomicInteger running = new AtomicInteger();
+        List<Together.Running<?>> all = new ArrayList<>();
+        for (int i = 0; i < callers; i++) {
+            String key = "key" + i;
+            all.add(queue(() -> map.update(key, value -> {
+                running.incrementAndGet();
+                return behind(gate).apply(large);
+            })));
+        }
+        map.put("small", Counter.ZERO);
+        eventually().until(() -> running.get() >= 3);
+
+        assertThat(running).hasValue(3);
+        gate.open();
+
+        all.forEach(Together.Running::result);
+        assertThat(map.asMap().values()).filteredOn(large.plus(1)::equals).hasSize(callers);
+    }
+
+    @Test
+    @DisplayName("S50: a timeout behind a slow function names that cause")
+    void timeoutNamesTheFunction() {
+        SyncMap<Counter> map =
+                nodes.open(builder -> builder.timeout(SHORT_TIMEOUT)).map(nodes.counters());
+        Gate gate = nodes.gate();
+        Together.start("slow", () -> map.update("key", behind(gate)));
+        gate.awaitArrival();
+
+        assertThatThrownBy(() -> map.remove("key"))
+                .isInstanceOf(DeadlineExceededException.class)
+                .hasMessageContainingAll("slow update function", "not sent");
+    }
+
+    @Test
+    @DisplayName("S20: close fails the writes that wait for a slow function")
+    void closeFailsTheWaitingWrites() {
+        SyncService node = nodes.open(builder -> builder.shutdownGrace(Duration.ZERO));
+        Topic<Counter> topic = nodes.counters();
+        SyncMap<Counter> map = node.map(topic);
+        Gate gate = nodes.gate();
+        var slow = Together.start("slow", () -> map.update("key", behind(gate)));
+        gate.awaitArrival();
+        var waiting = queue(() -> map.put("key", Counter.of(5)));
+        var later = map.putAsync("key", Counter.of(6));
+
+        node.close();
+
+        assertThat(List.of(waiting.failure(), failureOf(() -> later)))
+                .hasOnlyElementsOfType(ServiceClosedException.class);
+        gate.open();
+        assertThat(slow.failure()).isInstanceOf(ServiceClosedException.class);
+        assertThat(nodes.log(topic)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "key ''{0}''")
+    @ValueSource(strings = {"", "key"})
+    @DisplayName("S42: local mode keeps committing while more functions wait for one key than fit into the timeout")
+    void backlogOfFunctionsKeepsItsRate(String key) {
+        int callers = 150;
+        int succeeding = 400;
+        Duration run = Duration.ofMillis(50);
+        AtomicInteger runs = new AtomicInteger();
+        AtomicInteger applied = new AtomicInteger();
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                SyncService node = SyncService.builder(store)
+                        .time(steppedTime())
+                        .timeout(run.multipliedBy(100))
+                        .build()) {
+            Topic<Counter> topic = Topic.of("backlog", Counter.class).withInitial(() -> Counter.ZERO);
+            Together.run(callers, thread -> {
+                while (applied.get() < succeeding && runs.get() < 2 * succeeding) {
+                    try {
+                        node.map(topic).update(key, value -> {
+                            runs.incrementAndGet();
+                            eventually()
+                                    .pollInterval(Duration.ofMillis(1))
+                                    .until(() -> node.status().pendingUpdates() > callers * 9 / 10
+                                            || applied.get() >= succeeding
+                                            || runs.get() >= 2 * succeeding);
+                            nanos.addAndGet(run.toNanos());
+                            return value.plus(1);
+                        });
+                        applied.incrementAndGet();
+                    } catch (DeadlineExceededException shed) {
+                        // The caller tries again.
+                    }
+                }
+            });
+        }
+
+        assertThat(applied).hasValueGreaterThanOrEqualTo(succeeding);
+    }
+
+    /** Only the functions let time pass. */
+    private TimeSource steppedTime() {
+        return new TimeSource() {
+            @Override
+            public long nanos() {
+                return nanos.get();
+            }
+
+            @Override
+            public long epochMillis() {
+                return Duration.ofNanos(nanos.get()).toMillis();
+            }
+        };
+    }
+
+    private static UnaryOperator<Counter> behind(Gate gate) {
+        return value -> {
+            gate.pass();
+            return value.plus(1);
+        };
+    }
+}
