@@ -25,7 +25,7 @@ final class KeyLines<T> {
      * earlier write stands there. It returns to the front of the queue when it is first in all its lines. No call may overtake an asynchronous
      * write, so that write also stands in the line of ALL_KEYS.
      *
-     * Threads. Any thread may call onChange(), noteEnd(), count() and close(). Only the combiner calls the other methods.
+     * Threads. Any thread may call use(), onChange(), noteEnd(), count() and close(). Only the combiner calls the other methods.
      */
 
     private static final Object ALL_KEYS = new Object();
@@ -47,6 +47,7 @@ final class KeyLines<T> {
     private final Map<WriteOperation<T, ?>, Member> members = new ConcurrentHashMap<>();
     private final Queue<WriteOperation<T, ?>> changed = new ConcurrentLinkedQueue<>();
     private long lastPosition;
+    private volatile boolean isUsed;
 
     /** @param signal has a combiner call {@link #requeueReady}, preferably on the thread of the given write */
     KeyLines(TopicClient<T> client, CombiningLock<WriteOperation<T, ?>> lock, Consumer<WriteOperation<T, ?>> signal) {
@@ -56,6 +57,18 @@ final class KeyLines<T> {
     }
 
     // --- entering ---------------------------------------------------------------------------------------------------
+
+    /** Precedes the first function that may leave its batch. */
+    void use() {
+        if (!isUsed) {
+            isUsed = true;
+        }
+    }
+
+    /** Returns {@code false} if the batches can skip all steps for such functions, as those of a single state do. */
+    boolean isUsed() {
+        return isUsed;
+    }
 
     /** Returns the batch without the writes that must wait. */
     List<WriteOperation<T, ?>> admit(List<WriteOperation<T, ?>> batch, EntryCache cache) {
