@@ -135,7 +135,7 @@ class KeyStressTest {
                 callers.add((i % 4 < 2 ? platform : virtual).submit(caller::run));
             }
             for (int third = 1; third <= 2; third++) {
-                long goal = CALLS * third / 3;
+                int goal = CALLS * third / 3;
                 eventually().until(() -> writes.get() > goal);
                 flaky.next(Fault.replyLost(), Fault.requestLost());
                 flaky.cut();
@@ -196,7 +196,7 @@ class KeyStressTest {
                 assertThat(stamp.replaced)
                         .as("the input of write %d", stamp.write)
                         .isIn(-1L, writeAt.getOrDefault(change.previous(), 0L));
-                if (calls.get(stamp.write).outcome.join() == Outcome.APPLIED) {
+                if (Objects.requireNonNull(calls.get(stamp.write)).outcome.join() == Outcome.APPLIED) {
                     assertThat(stamp.write)
                             .as("the order of one thread")
                             .isGreaterThanOrEqualTo(lastOfThread.getOrDefault(stamp.thread, 0L));

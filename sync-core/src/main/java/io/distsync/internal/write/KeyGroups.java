@@ -38,6 +38,19 @@ record KeyGroups<T>(List<List<WriteOperation<T, ?>>> chains, List<WriteOperation
                 : null;
     }
 
+    /** Prepares the runs of the chains. Returns {@code false} if a function must first wait for memory. */
+    boolean tryCarryEntries(EntryCache cache) {
+        boolean hasMemory = true;
+        for (List<WriteOperation<T, ?>> chain : chains) {
+            for (int i = 0; i < chain.size(); i++) {
+                if (chain.get(i) instanceof FunctionOperation<T, ?> function && !function.tryCarryEntries(cache)) {
+                    hasMemory = false;
+                }
+            }
+        }
+        return hasMemory;
+    }
+
     private static boolean mayLeave(WriteOperation<?, ?> write) {
         return write instanceof FunctionOperation<?, ?> function && function.mayLeaveBatch();
     }

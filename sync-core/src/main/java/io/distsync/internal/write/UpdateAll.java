@@ -76,13 +76,17 @@ final class UpdateAll<T> extends FunctionOperation<T, Map<String, T>> {
             return runOn(before, stored);
         } catch (UnsupportedOperationException e) {
             Map<String, T> copies = new LinkedHashMap<>();
-            for (String key : before.keySet()) {
-                Payload payload = Objects.requireNonNull(stored.get(keys().indexOf(key)));
-                copies.put(key, format().decodedCopy(payload.value(format())));
+            boolean mayHelp = false;
+            for (Map.Entry<String, T> entry : before.entrySet()) {
+                boolean isShared = Mutability.isImmutable(entry.getValue());
+                T copy = isShared
+                        ? format().decodedCopy(entry.getValue())
+                        : Objects.requireNonNull(stored.get(keys().indexOf(entry.getKey())))
+                                .value(format());
+                copies.put(entry.getKey(), copy);
+                mayHelp |= isShared && !Mutability.isImmutable(copy);
             }
-            if (before.keySet().stream()
-                    .noneMatch(key ->
-                            Mutability.isImmutable(before.get(key)) && !Mutability.isImmutable(copies.get(key)))) {
+            if (!mayHelp) {
                 throw e;
             }
             return runOn(copies, stored);
