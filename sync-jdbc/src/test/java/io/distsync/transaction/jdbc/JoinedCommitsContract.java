@@ -42,6 +42,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -178,6 +179,26 @@ abstract class JoinedCommitsContract {
 
         commit(tx -> assertThat(tx.map(stock).putIfAbsent("key", 3).current().value())
                 .isEqualTo(2));
+    }
+
+    @Test
+    @DisplayName("T1, S51: updateAll sees the earlier writes of its transaction, and follows its outcome")
+    void updateAllFollowsItsTransaction() {
+        List<String> shelves = List.of("front", "back");
+        Consumer<Map<String, Integer>> restock =
+                entries -> entries.merge("front", entries.remove("back"), Integer::sum);
+
+        rollBack(tx -> {
+            tx.map(stock).put("back", 100);
+            tx.map(stock).updateAll(shelves, restock);
+        });
+        commit(tx -> {
+            tx.map(stock).put("back", 2);
+            assertThat(tx.map(stock).updateAll(shelves, restock)).isEqualTo(Map.of("front", 2));
+            tx.map(stock).commit(commit -> commit.add("front", 1));
+        });
+
+        commit(tx -> assertThat(tx.map(stock).updateAll(shelves, entries -> {})).isEqualTo(Map.of("front", 3)));
     }
 
     @Test
