@@ -8,16 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.ScriptedBackend.Held;
+import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Mutation;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
+import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.ServiceClosedException;
+import io.distsync.internal.deployment.NodeState;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -249,6 +258,84 @@ class ParallelFunctionsTest extends ScriptedStoreTestBase {
         assertThat(applied).hasValueGreaterThanOrEqualTo(succeeding);
     }
 
+    @Test
+    @DisplayName("S50: a function runs although the writes before it on its key fill more than a commit")
+    void functionBehindLargePuts() {
+        SyncService node = nodes.open(builder -> builder.timeout(Duration.ofSeconds(5)));
+        Topic<Counter> topic = nodes.counters();
+        SyncMap<Counter> map = node.map(topic);
+        Counter large = new Counter(1, "x".repeat(node.backend().info().maxPayloadBytes() * 2 / 3));
+        Gate gate = nodes.occupy(node, topic);
+        var puts = List.of(queue(() -> map.put("key", large)), queue(() -> map.put("key", large)));
+        var update = queue(() -> map.update("key", value -> Counter.of(value.value() + 1)));
+
+        gate.open();
+
+        puts.forEach(Together.Running::result);
+        assertThat(update.result().value()).isEqualTo(Counter.of(2));
+    }
+
+    @Test
+    @DisplayName("S50: a node remembers only a few megabytes of a map's entries")
+    void cacheDropsLargeEntries() {
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                ScriptedBackend connection = new ScriptedBackend(store, 1 << 20);
+                SyncService node = SyncService.using(connection)) {
+            SyncMap<String> map = node.map(Topic.of("documents", String.class));
+            IntStream.range(0, 9).forEach(i -> map.put("key" + i, "x".repeat(500_000)));
+
+            map.update("key0", value -> "");
+
+            assertThat(connection.reads()).isOne();
+        }
+    }
+
+    @Test
+    @DisplayName("S50: a function that waits for memory still proceeds if its early read is dropped meanwhile")
+    void droppedEarlyReadEndsNoWait() {
+        Map<Selection, CompletableFuture<Void>> replies =
+                Map.of(Selection.keys("a"), new CompletableFuture<>(), Selection.keys("b"), new CompletableFuture<>());
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                ScriptedBackend connection = new ScriptedBackend(store, 1 << 20);
+                SyncService writer = SyncService.using(store);
+                SyncService node = SyncService.using(withReplies(connection, replies))) {
+            Topic<Counter> topic = Topic.of("documents", Counter.class);
+            Counter large = new Counter(0, "x".repeat(10_000));
+            writer.map(topic).putAll(Map.of("a", large, "b", large));
+            NodeState.of(node.backend()).memoryBudget().setViewLimit(1);
+            SyncMap<Counter> map = node.map(topic);
+            Gate gate = nodes.gate();
+            Held held = new Held();
+            connection.next(held);
+            var first = queue(() -> map.update("a", behind(gate)));
+            var unused = map.putAsync("other", Counter.ZERO);
+            held.awaitArrival();
+            var second = queue(() -> map.update("b", value -> value.plus(1)));
+            Objects.requireNonNull(replies.get(Selection.keys("a"))).complete(null);
+            held.release();
+            gate.awaitArrival();
+
+            replies.values().forEach(reply -> reply.complete(null));
+            gate.open();
+
+            assertThat(List.of(first.result().value(), second.result().value())).containsOnly(large.plus(1));
+        }
+    }
+
+    @Test
+    @DisplayName("S54: an addition that the node computes starts from its last sum, and conflicts use up no budget")
+    void computedAdditionsNeedOneRead() {
+        Topic<Integer> topic = Topic.of(nodes.newName(), Integer.class);
+        SyncMap<Integer> map = nodes.open(builder -> builder.maxConflicts(1)).map(topic);
+        IntStream.range(0, 5).forEach(i -> map.commit(commit -> commit.add("key", 1)));
+        nodes.rival(topic, "key", 100);
+
+        map.commit(commit -> commit.add("key", 1));
+
+        assertThat(connection().reads()).isOne();
+        assertThat(map.asMap()).containsEntry("key", 101);
+    }
+
     /** Only the functions let time pass. */
     private TimeSource steppedTime() {
         return new TimeSource() {
@@ -268,6 +355,16 @@ class ParallelFunctionsTest extends ScriptedStoreTestBase {
         return value -> {
             gate.pass();
             return value.plus(1);
+        };
+    }
+
+    private static SyncBackend withReplies(SyncBackend backend, Map<Selection, CompletableFuture<Void>> replies) {
+        return new ForwardingSyncBackend(backend) {
+            @Override
+            public CompletionStage<Page> read(String topic, Selection selection) {
+                return replies.getOrDefault(selection, CompletableFuture.completedFuture(null))
+                        .thenCompose(allowed -> super.read(topic, selection));
+            }
         };
     }
 }

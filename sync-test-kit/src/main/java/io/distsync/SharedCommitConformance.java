@@ -192,7 +192,7 @@ abstract class SharedCommitConformance {
                 .hasMessageContaining("2147483648");
         assertThatThrownBy(() -> stocks.commit(commit -> commit.add("key", -3)))
                 .isInstanceOf(RejectedException.class)
-                .hasMessageContaining("the reserve is 10");
+                .hasMessageContainingAll("Stock", "sum 9");
         assertThat(Map.copyOf(integers.asMap())).isEqualTo(Map.of("key", Integer.MAX_VALUE));
         nodes().rival(topic, "key", 5);
         integers.commit(commit -> commit.add("key", 1));

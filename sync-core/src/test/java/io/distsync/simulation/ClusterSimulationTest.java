@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(Lifecycle.PER_CLASS)
 class ClusterSimulationTest {
 
-    private static final int FIXED_SEEDS = 10;
+    private static final int FIXED_SEEDS = 12;
     private static final long FIRST_SEED = Long.getLong("sync.test.seed", 1);
 
     private static final long FAULTY_MILLIS = 30_000;

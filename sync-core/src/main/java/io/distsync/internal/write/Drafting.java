@@ -21,6 +21,7 @@ final class Drafting<T> {
     private final boolean hasPlace;
     private final long maxBytes;
     private boolean isChain;
+    private boolean hasFunction;
     private int maxOperations;
     private Draft<T> draft;
     private boolean isTimed;
@@ -87,7 +88,8 @@ final class Drafting<T> {
                 }
             }
             next.addTo(draft);
-            if (i > 0 && draft.isTooLarge()) {
+            hasFunction |= next instanceof FunctionOperation;
+            if (i > 0 && !isChain && draft.isTooLarge()) {
                 maxOperations = i;
                 draft = new Draft<>(client.format(), cache, i); // A draft cannot undo an operation.
             }
@@ -100,9 +102,11 @@ final class Drafting<T> {
         return null;
     }
 
+    /** A chain that has run no function would only be formed again. */
     private boolean hasRoom() {
         int count = draft.operationCount();
         return count == 0
+                || (isChain && !hasFunction)
                 || (count < maxOperations
                         && !draft.isFull(maxBytes)
                         && (!isTimed || client.context().time().nanos() - deadlineNanos < 0));

@@ -44,7 +44,7 @@ final class FunctionMemory {
         return value == null ? 0 : Math.max(0, value.knownSize());
     }
 
-    /** Reserves the expected size of the function's values. Returns {@code null}, or a future for the moment at which it has done so. */
+    /** Reserves the expected size of the function's values. Returns {@code null}, or a future after which to request again. */
     @Nullable
     CompletableFuture<?> request(FunctionOperation<?, ?> function) {
         if (expectedBytes(function) < MIN_COUNTED_BYTES) {
@@ -121,7 +121,10 @@ final class FunctionMemory {
         }
         List<CompletableFuture<Void>> served = new ArrayList<>(0);
         synchronized (this) {
-            waiting.remove(function);
+            CompletableFuture<Void> own = waiting.remove(function);
+            if (own != null) {
+                served.add(own); // Its batch requests again.
+            }
             long bytes = Objects.requireNonNullElse(held.remove(function), 0L);
             heldBytes -= bytes;
             Objects.requireNonNull(window).values().removeRunning(bytes);

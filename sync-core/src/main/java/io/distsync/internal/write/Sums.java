@@ -30,6 +30,9 @@ final class Sums<T> {
 
     private static final int MAX_LENGTH = 64;
 
+    /** The limit of the stores (B18). */
+    private static final BigDecimal MAX_SUM = BigDecimal.valueOf((1L << 53) - 1);
+
     private final TopicFormat<T> format;
     private final boolean holdsEverySum;
 
@@ -90,7 +93,8 @@ final class Sums<T> {
                 return;
             }
             throw new IllegalArgumentException(
-                    "add would store a number that the map cannot read, so use update or updateAll: " + e.getMessage(),
+                    "add would store a number in topic '" + format.givenName() + "', which its type " + typeName()
+                            + " cannot read; use update or updateAll",
                     e);
         }
     }
@@ -108,6 +112,10 @@ final class Sums<T> {
             throw new RejectedException(describe(add) + " holds no decimal integer");
         }
         BigDecimal sum = before.add(BigDecimal.valueOf(add.delta()));
+        if (sum.abs().compareTo(MAX_SUM) > 0) {
+            throw new RejectedException(
+                    "the sum " + sum + " for " + describe(add) + " is outside the range of ±" + MAX_SUM);
+        }
         try {
             Payload payload = Payload.ofInteger(sum.longValueExact());
             BigDecimal read = numberOf(format.encode(format.decode(payload.bytes())));
@@ -116,7 +124,8 @@ final class Sums<T> {
             }
             return payload;
         } catch (RuntimeException e) {
-            throw new RejectedException(describe(add) + " cannot hold the sum " + sum + ": " + e.getMessage(), e);
+            throw new RejectedException(
+                    describe(add) + " has the type " + typeName() + ", which cannot hold the sum " + sum, e);
         }
     }
 
@@ -128,5 +137,9 @@ final class Sums<T> {
 
     private String describe(Mutation.Add add) {
         return "key '" + Text.quote(add.key()) + "' of topic '" + format.givenName() + "'";
+    }
+
+    private String typeName() {
+        return format.topic().type().getTypeName();
     }
 }

@@ -94,7 +94,9 @@ final class TurnKeeper<T> {
         if (!OCCUPYING.isEmpty() && OCCUPYING.contains(Thread.currentThread())) {
             return WriteOperation.Waiting.NEVER;
         }
-        return write.isBlocking() ? WriteOperation.Waiting.ASIDE : WriteOperation.Waiting.IN_LINE;
+        // The additions of a batch share one place, because they run no function that could be slow.
+        boolean adds = write instanceof CommitOperation && !write.retriedKeys().isEmpty();
+        return write.isBlocking() && !adds ? WriteOperation.Waiting.ASIDE : WriteOperation.Waiting.IN_LINE;
     }
 
     /** Runs the functions of a topic with a place. */
@@ -192,6 +194,9 @@ final class TurnKeeper<T> {
                 .filter(key -> isContended(store, key))
                 .toList());
         forget(List.of(write));
+        if (write instanceof FunctionOperation<T, ?> function) {
+            function.releaseMemory(); // The turn brings newer entries.
+        }
         Turn<T> turn = aside.get(groupOf(write));
         if (turn != null) {
             turn.writes().add(write);
@@ -206,14 +211,10 @@ final class TurnKeeper<T> {
         }
     }
 
-    /** Writes share a place if they can share a commit and claim the same keys. */
+    /** Writes share a place if they can share a draft and claim the same keys. */
     private static Object groupOf(WriteOperation<?, ?> write) {
-        return write.sharesCommit() && !write.retriedKeys().isEmpty()
-                ? new Group(write instanceof BatchableOperation, Set.copyOf(write.claimedKeys()))
-                : write;
+        return write instanceof BatchableOperation && write.sharesCommit() ? Set.copyOf(write.claimedKeys()) : write;
     }
-
-    private record Group(boolean isDrafted, Set<String> keys) {}
 
     /** Replaces each write that has entered the queue again with its whole group. */
     private List<WriteOperation<T, ?>> withReturnedWrites(List<WriteOperation<T, ?>> batch) {
