@@ -2,6 +2,7 @@ package io.distsync;
 
 import static io.distsync.Nodes.join;
 import static io.distsync.Together.queue;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -130,7 +131,9 @@ abstract class UpdateAllConformance {
 
         map.updateAll(
                 PAIR,
-                entries -> entries.get("b").items().add(entries.get("a").items().remove(0)));
+                entries -> requireNonNull(entries.get("b"))
+                        .items()
+                        .add(requireNonNull(entries.get("a")).items().remove(0)));
 
         assertThat(Map.copyOf(nodes().open().map(topic).asMap()))
                 .isEqualTo(Map.of("a", new Basket(List.of()), "b", new Basket(List.of("tea"))));
@@ -202,8 +205,8 @@ abstract class UpdateAllConformance {
                 String from = accounts.get(random.nextInt(5));
                 String to = accounts.get(random.nextInt(5));
                 Consumer<Map<String, Counter>> transfer = entries -> {
-                    entries.put(from, entries.get(from).plus(-1));
-                    entries.put(to, entries.get(to).plus(1));
+                    entries.put(from, requireNonNull(entries.get(from)).plus(-1));
+                    entries.put(to, requireNonNull(entries.get(to)).plus(1));
                 };
                 var unused = thread < 6
                         ? map.updateAll(List.of(from, to), transfer)
