@@ -5,6 +5,7 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
+import io.distsync.internal.backend.Selections;
 import io.distsync.internal.context.TopicFormat;
 import io.distsync.lease.Fence;
 import io.distsync.version.Limits;
@@ -92,7 +93,7 @@ public final class CommitBuilder<V> {
 
     /** Reads these entries atomically with the commit: after the mutations, or unchanged after a conflict. */
     public CommitBuilder<V> select(Selection entries) {
-        selection = Objects.requireNonNull(entries, "entries");
+        selection = Selections.checkKeys(entries);
         return this;
     }
 

@@ -1,9 +1,7 @@
 package io.distsync;
 
 import io.distsync.backend.Subscription;
-import io.distsync.internal.collection.ReplicaMap;
 import io.distsync.version.Version;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,17 +42,9 @@ public interface MapReplica<V> extends AutoCloseable {
     }
 
     /**
-     * Returns the values as a read-only map that follows this replica. Each iteration copies the entries, in ascending order of their keys.
+     * Returns the values as a read-only map that follows this replica. Each iteration shows one moment, in ascending order of the keys.
      */
-    default Map<String, V> asMap() {
-        return Collections.unmodifiableMap(new ReplicaMap<V>(
-                key -> get(key).map(Versioned::value),
-                this::size,
-                this::keys,
-                () -> entries().entrySet().stream()
-                        .map(entry -> Map.entry(entry.getKey(), entry.getValue().value()))
-                        .toList()));
-    }
+    Map<String, V> asMap();
 
     /** Returns the version of the last change that the feed has delivered. */
     Version version();

@@ -1,6 +1,6 @@
 package io.distsync;
 
-import io.distsync.internal.context.UnreadableValue;
+import io.distsync.internal.value.UnreadableValue;
 import io.distsync.version.Version;
 
 /**

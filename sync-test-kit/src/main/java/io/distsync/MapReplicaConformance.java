@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,38 @@ import org.junit.jupiter.api.Test;
 abstract class MapReplicaConformance {
 
     abstract Nodes nodes();
+
+    @Test
+    @DisplayName("S45: the map of a replica decodes only the values that it returns")
+    void mapOfAReplicaIsLazy() {
+        SyncMap<Decoded> map = nodes().open().map(Topic.of(nodes().newName(), Decoded.class));
+        List<String> keys = IntStream.range(100, 200).mapToObj(i -> "k" + i).toList();
+        map.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> new Decoded())));
+        Map<String, Decoded> view = map.replica().asMap();
+        map.put("", new Decoded());
+        map.remove("k100");
+        assertThat(view.size()).isEqualTo(100);
+        Decoded.COUNT.set(0L);
+
+        assertThat(List.of(view.containsKey("k150"), view.containsKey(""), view.containsKey("k100")))
+                .containsExactly(true, true, false);
+        assertThat(view.keySet()).startsWith("").endsWith(keys.subList(1, 100).toArray(String[]::new));
+        assertThat(Decoded.COUNT.get()).isZero();
+        assertThat(view.values().iterator().next()).isNotNull();
+        assertThat(view.entrySet().stream().findFirst()).isPresent();
+        assertThat(Decoded.COUNT.get()).isEqualTo(2);
+    }
+
+    /** A bean, of which each reader receives a copy. It counts the copies of each thread. */
+    static final class Decoded {
+        static final ThreadLocal<Long> COUNT = ThreadLocal.withInitial(() -> 0L);
+
+        public int number;
+
+        Decoded() {
+            COUNT.set(COUNT.get() + 1);
+        }
+    }
 
     @Test
     @DisplayName("F8: a blocked listener does not delay the renewal of leases")

@@ -115,6 +115,15 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
+    @DisplayName("Calls for many entries")
+    class ManyEntries extends ManyEntriesConformance {
+        @Override
+        Nodes nodes() {
+            return nodes;
+        }
+    }
+
+    @Nested
     @DisplayName("Concurrent commits and additions")
     class SharedCommits extends SharedCommitConformance {
         @Override

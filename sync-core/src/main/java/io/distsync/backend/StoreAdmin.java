@@ -4,6 +4,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,17 @@ public interface StoreAdmin {
 
     /** Describes a topic. The result is empty if the topic has neither a change nor a fence. */
     CompletionStage<Optional<TopicDetails>> describe(String topic);
+
+    /**
+     * Counts the entries that a read would find. The result is empty if only a read of all keys can tell, which is the default for a topic
+     * with leases.
+     */
+    default CompletionStage<OptionalLong> count(String topic) {
+        return describe(topic)
+                .thenApply(details -> details.isPresent() && details.get().longestLeaseMillis() > 0
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(details.map(TopicDetails::entries).orElse(0L)));
+    }
 
     /**
      * Reads entries as {@link SyncBackend#read} does, but ends the page after the entry that brings the size of its payloads

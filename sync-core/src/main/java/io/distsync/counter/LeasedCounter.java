@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class LeasedCounter implements AutoCloseable {
     private final String name;
     private final SyncMap<Long> map;
     private final Settings settings;
+    private final Consumer<LeasedCounter> onClosed;
     private final Scheduler scheduler;
     private final Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
     private final LeasedEntry.Context<Long> entries;
@@ -106,7 +108,13 @@ public final class LeasedCounter implements AutoCloseable {
         }
     }
 
-    LeasedCounter(String name, SyncMap<Long> map, RecipeRuntime runtime, Settings settings) {
+    LeasedCounter(
+            String name,
+            SyncMap<Long> map,
+            RecipeRuntime runtime,
+            Settings settings,
+            Consumer<LeasedCounter> onClosed) {
+        this.onClosed = onClosed;
         this.name = name;
         this.map = map;
         this.settings = settings;
@@ -299,5 +307,6 @@ public final class LeasedCounter implements AutoCloseable {
         mailbox.post(() -> shares.values().forEach(share -> share.entry.release()));
         subscription.close();
         map.close();
+        onClosed.accept(this);
     }
 }

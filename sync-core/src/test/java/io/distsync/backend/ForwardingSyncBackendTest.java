@@ -3,7 +3,10 @@ package io.distsync.backend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.kafka.KafkaSyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.testsupport.api.InheritedMethods;
 import io.distsync.version.Version;
 import java.lang.reflect.InvocationHandler;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,8 +35,9 @@ class ForwardingSyncBackendTest {
             Map.entry(Optional.class, Optional.of("result")),
             Map.entry(BackendInfo.class, BackendInfo.of("wrapped")));
 
-    static Method[] methods() {
-        return SyncBackend.class.getMethods();
+    static Stream<Method> methods() {
+        return Stream.of(SyncBackend.class.getMethods())
+                .filter(method -> !method.getName().equals("readKeys"));
     }
 
     @ParameterizedTest
@@ -52,6 +57,26 @@ class ForwardingSyncBackendTest {
         assertThat(method.invoke(new ForwardingSyncBackend(wrapped) {}, arguments))
                 .isSameAs(result);
         assertThat(calls).containsExactly(method);
+    }
+
+    @Test
+    void readOfKeysPassesThroughTheReadOfASubclass() {
+        try (SyncBackend store = LocalSyncBackend.create();
+                SyncService plain = SyncService.using(store)) {
+            plain.map(Topic.of("tenant.users", String.class)).put("ada", "admin");
+            SyncBackend renaming = new ForwardingSyncBackend(store) {
+                @Override
+                public CompletionStage<Page> read(String topic, Selection selection) {
+                    return super.read("tenant." + topic, selection);
+                }
+            };
+
+            assertThat(renaming.readKeys("users", Selection.keys("ada"))
+                            .toCompletableFuture()
+                            .join()
+                            .entries())
+                    .hasSize(1);
+        }
     }
 
     @Test

@@ -145,15 +145,20 @@ class EntryExamplesTest {
     void rateLimit() {
         List<SyncService> nodes = List.of(service, cluster.node());
 
-        assertThat(IntStream.range(0, 15).filter(i -> isAllowed(nodes.get(i % 2), "ada")))
+        assertThat(IntStream.range(0, 15)
+                        .filter(i -> retryAfter(nodes.get(i % 2), "ada").isEmpty()))
                 .hasSize(10);
-        assertThat(isAllowed(service, "bob")).isTrue();
+        assertThat(retryAfter(service, "ada").orElseThrow()).isBetween(1L, 61L);
+        assertThat(retryAfter(service, "bob")).isEmpty();
     }
 
-    private static boolean isAllowed(SyncService service, String user) {
+    private static Optional<Long> retryAfter(SyncService service, String user) {
         SyncMap<Long> calls = service.map(Topic.of("calls", Long.class).withInitial(() -> 0L));
         LeaseOptions window = LeaseOptions.ttlOnCreate(Duration.ofMinutes(1));
-        return calls.update(user, count -> count + 1, window).value() <= 10;
+        if (calls.update(user, count -> count + 1, window).value() <= 10) {
+            return Optional.empty();
+        }
+        return Optional.of(calls.timeToLive(user).orElse(Duration.ZERO).toSeconds() + 1);
     }
 
     private void show(Object text) {

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -277,6 +278,26 @@ abstract class InventoryCases {
         store.advance(Duration.ofMillis(10_001));
 
         assertPage(admin.peek(topic, Selection.first("", 1), 1_000), false, "b");
+    }
+
+    @Test
+    @Needs(TIME)
+    @DisplayName("B86: neither a count nor a read of keys includes an overdue entry")
+    void countOmitsOverdueEntries(StoreUnderTest store, TopicUnderTest topic, AdminUnderTest admin) {
+        assertThat(Answers.answer(admin.async().count(topic.name()))).hasValue(0);
+        topic.apply(put(""), put("z"));
+        assertThat(Answers.answer(admin.async().count(topic.name()))).hasValue(2);
+        for (int i = 1; i <= 9; i++) {
+            topic.apply(Mutation.put("k" + i, Payload.ofInteger(i), LeaseRule.fixed(Duration.ofMinutes(i))));
+        }
+
+        for (int left = 9; left > 0; left -= 3) {
+            assertThat(Answers.answer(admin.async().count(topic.name())))
+                    .isIn(OptionalLong.of(2 + left), OptionalLong.empty());
+            assertThat(topic.readKeys(Selection.first("k", 100)).entries()).hasSize(left);
+            store.advance(Duration.ofSeconds(181));
+        }
+        assertThat(topic.readKeys(Selection.keys("k9")).entries()).isEmpty();
     }
 
     @Test

@@ -8,12 +8,14 @@ import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -75,6 +77,28 @@ abstract class ReadCases {
         assertThat(page.entries()).extracting(Entry::key).containsExactly("c", "a");
         assertThat(page.head()).isEqualTo(head);
         assertThat(page.more()).isFalse();
+    }
+
+    @Test
+    @DisplayName("B86: a read of keys returns what a read returns, apart from the payloads")
+    void keysAreReadWithoutPayloads(TopicUnderTest topic) {
+        fillWithKeys(topic, 100);
+        topic.apply(put(""), TopicUnderTest.leased("held", "1", "id", Duration.ofHours(1)));
+
+        for (Selection selection : List.of(
+                Selection.none(),
+                Selection.keys("held"),
+                Selection.keys("held", "missing", ""),
+                Selection.keys(IntStream.range(20, 120).mapToObj(ReadCases::key).toList()),
+                Selection.first("", 3),
+                Selection.first("k", 99),
+                Selection.last("", 1_000))) {
+            assertThat(topic.readKeys(selection))
+                    .as("%s", selection)
+                    .usingRecursiveComparison()
+                    .ignoringFields("entries.payload")
+                    .isEqualTo(topic.read(selection));
+        }
     }
 
     @Test

@@ -152,6 +152,10 @@ final class TopicUnderTest {
 
     // --- reads ------------------------------------------------------------------------------------------------------
 
+    Page readKeys(Selection selection) {
+        return Answers.answer(client.readKeys(name, selection));
+    }
+
     Page read(Selection selection) {
         Page page = Answers.answer(client.read(name, selection));
         requests.learn(page.head());

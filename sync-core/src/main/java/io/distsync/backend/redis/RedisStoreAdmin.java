@@ -21,6 +21,7 @@ import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.version.Version;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,15 @@ final class RedisStoreAdmin implements StoreAdmin {
     public CompletionStage<Optional<TopicDetails>> describe(String topic) {
         byte[][] arguments = {ScriptArguments.ascii(topic)};
         return router.runIdempotent(Kind.DESCRIBE, topic, arguments, reply -> AdminReplies.details(topic, reply));
+    }
+
+    @Override
+    public CompletionStage<OptionalLong> count(String topic) {
+        byte[][] arguments = {ScriptArguments.ascii(topic)};
+        return router.runIdempotent(Kind.COUNT, topic, arguments, reply -> {
+            Replies.requireKind("N", topic, reply);
+            return reply.size() > 1 ? OptionalLong.of(Replies.number(reply, 1)) : OptionalLong.empty();
+        });
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,12 @@ record CheckedStoreAdmin(AbstractSyncBackend backend, StoreAdmin admin) implemen
     public CompletionStage<Optional<TopicDetails>> describe(String topic) {
         Limits.checkTopic(topic);
         return backend.callIfOpen(() -> admin.describe(topic));
+    }
+
+    @Override
+    public CompletionStage<OptionalLong> count(String topic) {
+        Limits.checkTopic(topic);
+        return backend.callIfOpen(() -> admin.count(topic));
     }
 
     @Override

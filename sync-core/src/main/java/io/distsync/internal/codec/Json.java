@@ -60,7 +60,10 @@ final class Json {
     }
 
     byte[] write(ObjectWriter writer, @Nullable Object value) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        return write(writer, value, new BoundedBytes(Integer.MAX_VALUE));
+    }
+
+    byte[] write(ObjectWriter writer, @Nullable Object value, BoundedBytes bytes) {
         try (JsonGenerator generator = generator(bytes)) {
             writer.writeValue(generator, value);
         }

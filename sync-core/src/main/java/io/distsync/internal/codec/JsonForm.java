@@ -86,6 +86,10 @@ final class JsonForm<T> {
         return json.write(writer, value);
     }
 
+    byte[] write(T value, BoundedBytes bytes) {
+        return json.write(writer, value, bytes);
+    }
+
     /** Writes the value and records which Java object each JSON object and array stands for. */
     Outline outline(T value) {
         return Outline.of(json, writer, value);

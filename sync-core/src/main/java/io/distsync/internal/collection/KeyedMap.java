@@ -287,6 +287,11 @@ public final class KeyedMap<K, V> extends AbstractMap<K, V> implements Concurren
         }
 
         @Override
+        public boolean containsAll(Collection<?> others) {
+            return asked.containsAll(others.stream().map(toStored).toList());
+        }
+
+        @Override
         public boolean remove(Object element) {
             return asked.remove(toStored.apply(element));
         }

@@ -1,34 +1,37 @@
 package io.distsync.internal.collection;
 
-import io.distsync.error.UndecodableStateException;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the reads of a replica's {@code asMap()}. */
 public final class ReplicaMap<V> extends AbstractMap<String, V> {
 
     private final Function<String, Optional<V>> lookup;
+    private final Predicate<String> contains;
     private final IntSupplier count;
-    private final Supplier<Set<String>> keys;
-    private final Supplier<List<Entry<String, V>>> snapshot;
+    private final Supplier<Stream<String>> keys;
+    private final Supplier<Stream<Entry<String, V>>> snapshot;
 
     public ReplicaMap(
             Function<String, Optional<V>> lookup,
+            Predicate<String> contains,
             IntSupplier count,
-            Supplier<Set<String>> keys,
-            Supplier<List<Entry<String, V>>> snapshot) {
+            Supplier<Stream<String>> keys,
+            Supplier<Stream<Entry<String, V>>> snapshot) {
         this.lookup = lookup;
+        this.contains = contains;
         this.count = count;
         this.keys = keys;
         this.snapshot = snapshot;
@@ -42,11 +45,7 @@ public final class ReplicaMap<V> extends AbstractMap<String, V> {
 
     @Override
     public boolean containsKey(Object key) {
-        try {
-            return get(key) != null;
-        } catch (UndecodableStateException ofPresentEntry) {
-            return true;
-        }
+        return contains.test((String) Objects.requireNonNull(key, "key"));
     }
 
     @Override
@@ -66,7 +65,7 @@ public final class ReplicaMap<V> extends AbstractMap<String, V> {
 
     @Override
     public Collection<V> values() {
-        return new Elements<>(() -> snapshot.get().stream().map(Entry::getValue).toList());
+        return new Elements<>(() -> snapshot.get().map(Entry::getValue));
     }
 
     @Override
@@ -77,9 +76,9 @@ public final class ReplicaMap<V> extends AbstractMap<String, V> {
     /** Each iteration and each stream shows one moment. The wrapper of the map hides that the values are a set. */
     private class Elements<E> extends AbstractSet<E> {
 
-        private final Supplier<? extends Collection<E>> moment;
+        private final Supplier<Stream<E>> moment;
 
-        Elements(Supplier<? extends Collection<E>> moment) {
+        Elements(Supplier<Stream<E>> moment) {
             this.moment = moment;
         }
 

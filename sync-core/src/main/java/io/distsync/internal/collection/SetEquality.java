@@ -1,5 +1,6 @@
 package io.distsync.internal.collection;
 
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,8 @@ public final class SetEquality {
             return other == view
                     || (other instanceof Set<?> set
                             && set.size() == view.size()
-                            && set.stream().allMatch(each -> each != null && view.contains(each)));
+                            && set.stream().allMatch(Objects::nonNull)
+                            && view.containsAll(set));
         } catch (ClassCastException keyOfAnotherType) {
             return false;
         }

@@ -9,5 +9,6 @@ public interface RemovalListener {
     /** Receives the removal of a key. The predicate tests whether a read with that head may be older than it. */
     void onRemoval(String key, Predicate<Version> precedes);
 
-    void onRemovalOfAll();
+    /** Receives the removal of all keys with the prefix. */
+    void onRemovalOfAll(String prefix);
 }

@@ -1,8 +1,10 @@
 package io.distsync.internal.context;
 
+import io.distsync.backend.BackendInfo;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.internal.codec.ExactFormat;
+import io.distsync.internal.codec.JsonFormat;
 import io.distsync.internal.codec.RoundTrips;
 import io.distsync.internal.value.Mutability;
 import io.distsync.internal.value.ReadOnly;
@@ -16,17 +18,27 @@ import org.jspecify.annotations.Nullable;
 public final class SharedFormats {
 
     private final Codec codec;
+    private final BackendInfo limits;
     private final ConcurrentHashMap<Type, Shared<?>> formats = new ConcurrentHashMap<>();
 
-    public SharedFormats(Codec codec) {
+    public SharedFormats(Codec codec, BackendInfo limits) {
         this.codec = codec;
+        this.limits = limits;
     }
 
     /** Returns the format of the type. */
     @SuppressWarnings("unchecked") // each type maps to a format of that type
     public <T> Shared<T> format(Type type) {
-        return (Shared<T>)
-                formats.computeIfAbsent(type, each -> new Shared<>(codec.format(each), ValueTypes.admitWrappers(each)));
+        return (Shared<T>) formats.computeIfAbsent(
+                type, each -> new Shared<>(limited(codec.format(each)), ValueTypes.admitWrappers(each)));
+    }
+
+    /** Another codec may shrink the JSON that it wraps, so only the plain format stops early. */
+    private <T> PayloadFormat<T> limited(PayloadFormat<T> format) {
+        if (limits.serializes() && format instanceof JsonFormat<T> json) {
+            json.stopFarAbove(limits.maxPayloadBytes());
+        }
+        return format;
     }
 
     /** The format of one type. It refuses a value that would not be read back. */

@@ -29,11 +29,16 @@ final class Display<T> {
             Version position,
             @Nullable Pending<T> pending) {
 
-        /** Returns the present entries, in any order. */
-        List<Cell<T>> cells() {
-            List<Cell<T>> cells = contents.cells(Range.ALL);
-            cells.removeIf(cell -> facts.get(cell.key()) != null);
-            facts.list("").stream().map(Facts.Fact::cell).filter(Cell::present).forEach(cells::add);
+        /** Returns the present entries, and cells for the {@link #keysWithoutValue}. The tree shares most of its nodes. */
+        Tree<Cell<T>> cells() {
+            Tree<Cell<T>> cells =
+                    contents.state().present() ? contents.entries().with(contents.state()) : contents.entries();
+            for (Facts.Fact<T> fact : facts.list("")) {
+                cells = fact.cell().present() ? cells.with(fact.cell()) : cells.without(fact.key());
+            }
+            for (String key : keysWithoutValue()) {
+                cells = cells.with(Cell.withoutValue(key, Version.ABSENT));
+            }
             return cells;
         }
 
@@ -63,6 +68,11 @@ final class Display<T> {
                                 + failure.error().getMessage(),
                         failure.error());
             }
+        }
+
+        boolean contains(String key) {
+            Facts.Fact<T> fact = facts.get(key);
+            return fact != null ? fact.cell().present() : contents.get(key) != null || lacksValue(key);
         }
 
         int size() {

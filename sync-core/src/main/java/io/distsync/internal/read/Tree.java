@@ -5,9 +5,15 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable map that is sorted by key: a B+ tree that copies one path for each change. */
@@ -92,6 +98,32 @@ final class Tree<V extends Tree.Keyed> {
 
     List<V> list(String prefix) {
         return list(prefix, prefix, Integer.MAX_VALUE);
+    }
+
+    /** Returns the values in key order. The stream collects a few of them at a time. */
+    Stream<V> stream() {
+        Iterator<V> values = new Iterator<>() {
+            private List<V> page = list("", "", WIDTH);
+            private int next;
+
+            @Override
+            public boolean hasNext() {
+                if (next == WIDTH) {
+                    page = list("", page.get(WIDTH - 1).key() + '\0', WIDTH);
+                    next = 0;
+                }
+                return next < page.size();
+            }
+
+            @Override
+            public V next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return page.get(next++);
+            }
+        };
+        return StreamSupport.stream(Spliterators.spliterator(values, size, Spliterator.ORDERED), false);
     }
 
     private boolean visit(Node node, String firstKey, Predicate<V> visitor) {

@@ -63,7 +63,7 @@ final class KeyLoads implements RemovalListener {
     }
 
     @Override
-    public void onRemovalOfAll() {
-        running.values().forEach(load -> load.isOutdated().set(true));
+    public void onRemovalOfAll(String prefix) {
+        running.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(key -> onRemoval(key, read -> true));
     }
 }

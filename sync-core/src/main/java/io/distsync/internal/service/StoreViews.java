@@ -4,15 +4,20 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Payload;
 import io.distsync.internal.collection.SetEquality;
 import io.distsync.internal.context.EntryCursor;
+import io.distsync.internal.write.BulkWrite;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.ConcurrentMap;
@@ -25,7 +30,9 @@ final class StoreViews<V> {
     /** The map, with the operations that its views need beyond its interface. */
     interface Source<V> extends ConcurrentMap<String, V> {
 
-        EntryCursor storedEntries();
+        EntryCursor storedEntries(boolean hasValues);
+
+        BulkWrite<V> bulk();
 
         /** Refuses a key that is no string. After a change from a map with other keys, such a call still compiles. */
         String keyOf(Object key);
@@ -36,19 +43,19 @@ final class StoreViews<V> {
         /** Returns whether the stored value equals the object, or has the same fields. */
         boolean matches(@Nullable Payload stored, @Nullable Object other);
 
+        /** Returns a test that {@link #matches} objects with one stored value. */
+        Predicate<@Nullable Object> matcherOf(Payload stored);
+
         /** Returns whether two copies of the value are equal. */
         boolean hasEquals(Payload stored);
 
         boolean hasEntry(String key, Object value);
 
-        /** Reads an entry. The list is empty if it is absent. */
-        List<io.distsync.backend.Entry> storedEntry(String key);
+        /** Reads those of the entries that exist. */
+        List<io.distsync.backend.Entry> storedEntries(List<String> keys, boolean hasValues);
 
         /** Removes an entry if its current value passes the filter, as an update does. Returns whether it has. */
         boolean deleteIf(String key, Predicate<Payload> filter);
-
-        /** Keeps a running load of the key from being stored. */
-        void outdateLoad(String key);
 
         /** Removes an entry, and returns whether it existed. With a version, the entry must still have it. */
         boolean delete(String key, @Nullable Version expected);
@@ -56,6 +63,12 @@ final class StoreViews<V> {
 
     /** The number of times that a removal reads a changed entry again, before it takes a turn or leaves the entry. */
     private static final int MAX_REREADS = 8;
+
+    /** A test of given entries holds this many stored values at a time. */
+    private static final int MAX_READ_VALUES = 32;
+
+    /** More entries are removed in a pass over the map. */
+    private static final int MAX_SINGLE_REMOVALS = 8;
 
     final Set<String> keys = new Keys();
     final Collection<V> values = new Values();
@@ -112,18 +125,18 @@ final class StoreViews<V> {
         @Override
         public boolean removeIf(Predicate<? super E> filter) {
             Objects.requireNonNull(filter, "filter");
-            return removeWhere(stored -> filter.test(elementOf(stored)), true);
+            return removeWhere(stored -> filter.test(elementOf(stored)));
         }
 
         @Override
         public boolean removeAll(Collection<?> others) {
-            return !others.isEmpty() && removeWhere(stored -> isIn(stored, others), true);
+            return !others.isEmpty() && removeWhere(stored -> isIn(stored, others));
         }
 
         @Override
         public boolean retainAll(Collection<?> others) {
             Objects.requireNonNull(others, "others");
-            return removeWhere(stored -> !isIn(stored, others), true);
+            return removeWhere(stored -> !isIn(stored, others));
         }
 
         private boolean isIn(Entry stored, Collection<?> others) {
@@ -132,17 +145,39 @@ final class StoreViews<V> {
                     : others.contains(elementOf(stored));
         }
 
-        final boolean removeWhere(Predicate<Entry> filter, boolean all) {
-            boolean removed = false;
-            for (Cursor cursor = new Cursor(); (all || !removed) && cursor.hasNext(); ) {
-                removed |= cursor.removeNextIf(filter);
+        private boolean removeWhere(Predicate<Entry> filter) {
+            EntryCursor stored = map.storedEntries(hasValues());
+            return map.bulk().removeIf(stored, hasValues(), filter, key -> removeChanged(stored, key, filter));
+        }
+
+        /**
+         * Tests and removes an entry that has changed since its test. The filter may write to the map, so it runs inside an update only
+         * if the key is contended and it has not written.
+         */
+        final boolean removeChanged(EntryCursor stored, String key, Predicate<Entry> filter) {
+            boolean filterWrites = false;
+            for (int rereads = 1; ; rereads++) {
+                List<Entry> latest = map.storedEntries(List.of(key), true);
+                long writes = stored.ownWrites();
+                if (latest.isEmpty() || !filter.test(latest.get(0))) {
+                    return false;
+                }
+                Entry seen = latest.get(0);
+                filterWrites |= stored.ownWrites() != writes;
+                if (map.delete(key, stored.expectedVersion(seen))) {
+                    return true;
+                }
+                if (rereads == MAX_REREADS) {
+                    return !filterWrites
+                            && map.deleteIf(
+                                    key, value -> filter.test(new Entry(key, value, seen.version(), seen.leaseId())));
+                }
             }
-            return removed;
         }
 
         private final class Cursor implements Iterator<E> {
 
-            private final EntryCursor stored = map.storedEntries();
+            private final EntryCursor stored = map.storedEntries(hasValues());
             private @Nullable Entry current;
 
             @Override
@@ -152,53 +187,18 @@ final class StoreViews<V> {
 
             @Override
             public E next() {
-                return elementOf(advance());
-            }
-
-            Entry advance() {
                 current = stored.next();
-                return current;
+                return elementOf(current);
             }
 
             @Override
             public void remove() {
-                var unused = tryRemove();
-            }
-
-            /** The filter may write to the map, so it runs inside an update only if the key is contended and it has not written. */
-            boolean removeNextIf(Predicate<Entry> filter) {
-                Entry seen = advance();
-                boolean filterWrites = false;
-                for (int rereads = 0; rereads <= MAX_REREADS; rereads++) {
-                    long writes = stored.ownWrites();
-                    if (!filter.test(seen)) {
-                        return false;
-                    }
-                    filterWrites |= stored.ownWrites() != writes;
-                    current = seen;
-                    if (tryRemove()) {
-                        return true;
-                    }
-                    List<Entry> latest = hasValues() ? map.storedEntry(seen.key()) : List.of();
-                    if (latest.isEmpty()) {
-                        return false;
-                    }
-                    seen = latest.get(0);
-                }
-                Entry last = seen;
-                return !filterWrites
-                        && map.deleteIf(
-                                last.key(),
-                                value -> filter.test(new Entry(last.key(), value, last.version(), last.leaseId())));
-            }
-
-            boolean tryRemove() {
                 Entry seen = current;
                 if (seen == null) {
                     throw new IllegalStateException("remove() must follow next()");
                 }
                 current = null;
-                return map.delete(seen.key(), hasValues() ? stored.expectedVersion(seen) : null);
+                var unused = map.delete(seen.key(), hasValues() ? stored.expectedVersion(seen) : null);
             }
         }
     }
@@ -218,7 +218,37 @@ final class StoreViews<V> {
             return super.retainAll(checkKeys(others));
         }
 
-        private Collection<?> checkKeys(Collection<?> others) {
+        @Override
+        public boolean containsAll(Collection<?> others) {
+            List<?> elements = new ArrayList<>(others);
+            int groupSize = hasValues() ? MAX_READ_VALUES : Limits.MAX_PAGE;
+            for (int from = 0; from < elements.size(); from += groupSize) {
+                if (!containsGroup(elements.subList(from, Math.min(elements.size(), from + groupSize)))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private boolean containsGroup(List<?> elements) {
+            List<String> keys = elements.stream()
+                    .map(this::keyIn)
+                    .filter(Objects::nonNull)
+                    .map(map::keyOf)
+                    .toList();
+            if (keys.size() < elements.size() || keys.stream().anyMatch(key -> key.length() > Limits.MAX_KEY_LENGTH)) {
+                return false;
+            }
+            Map<Object, Entry> stored = new HashMap<>();
+            map.storedEntries(keys.stream().distinct().toList(), hasValues())
+                    .forEach(entry -> stored.put(entry.key(), entry));
+            return elements.stream().allMatch(element -> {
+                Entry entry = stored.get(keyIn(element));
+                return entry != null && matches(entry, element);
+            });
+        }
+
+        final Collection<?> checkKeys(Collection<?> others) {
             others.stream().map(this::keyIn).filter(Objects::nonNull).forEach(map::keyOf);
             return others;
         }
@@ -263,8 +293,15 @@ final class StoreViews<V> {
 
         @Override
         public boolean removeAll(Collection<?> others) {
-            others.stream().filter(Objects::nonNull).map(map::keyOf).forEach(map::outdateLoad);
-            return super.removeAll(others);
+            List<String> keys = others.stream()
+                    .filter(Objects::nonNull)
+                    .map(map::keyOf)
+                    .filter(key -> key.length() <= Limits.MAX_KEY_LENGTH)
+                    .toList();
+            return others instanceof SortedSet<?> sorted
+                            && sorted.comparator() != null // It may contain keys that it does not list.
+                    ? super.removeAll(others)
+                    : map.bulk().removeAll(keys) > 0;
         }
 
         @Override
@@ -292,8 +329,25 @@ final class StoreViews<V> {
         }
 
         @Override
+        public boolean containsAll(Collection<?> others) {
+            List<?> missing = new ArrayList<>(others);
+            for (EntryCursor stored = map.storedEntries(true); !missing.isEmpty() && stored.hasNext(); ) {
+                missing.removeIf(map.matcherOf(stored.next().payload()));
+            }
+            return missing.isEmpty();
+        }
+
+        @Override
         public boolean remove(Object value) {
-            return removeWhere(stored -> matches(stored, value), false);
+            for (EntryCursor stored = map.storedEntries(true); stored.hasNext(); ) {
+                Entry seen = stored.next();
+                if (matches(seen, value)
+                        && (map.delete(seen.key(), seen.version())
+                                || removeChanged(stored, seen.key(), latest -> matches(latest, value)))) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -335,6 +389,14 @@ final class StoreViews<V> {
             return element instanceof Map.Entry<?, ?> entry
                     && entry.getKey() != null
                     && map.remove(entry.getKey(), entry.getValue());
+        }
+
+        @Override
+        public boolean removeAll(Collection<?> others) {
+            if (others.size() > MAX_SINGLE_REMOVALS) {
+                return super.removeAll(others);
+            }
+            return checkKeys(others).stream().map(this::remove).reduce(false, Boolean::logicalOr);
         }
     }
 }

@@ -13,12 +13,6 @@ final class EarlyReads {
     /** Further callers share the read of a batch. */
     private static final int MAX_IN_FLIGHT = 4;
 
-    /**
-     * @param generation the {@linkplain EntryCache#generation generation of the cache} before the request
-     * @param reply completes with {@code null} if the page is not to be used
-     */
-    record Read(int generation, CompletableFuture<@Nullable Page> reply) {}
-
     private final List<String> keysInFlight = new ArrayList<>(0);
 
     /** Precedes the publication of the function. A holder reads in its batch (L22). */
@@ -44,7 +38,7 @@ final class EarlyReads {
                             ? page
                             : null;
                 });
-        function.setEarlyRead(new Read(generation, reply));
+        function.setEarlyRead(new EarlyRead(generation, reply));
     }
 
     private synchronized boolean tryEnter(String key) {

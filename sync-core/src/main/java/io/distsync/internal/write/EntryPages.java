@@ -4,6 +4,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.internal.context.EntryCursor;
+import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.Collections;
 import java.util.Iterator;
@@ -15,18 +16,31 @@ import org.jspecify.annotations.Nullable;
 final class EntryPages implements EntryCursor {
 
     private final TopicClient<?> client;
-    private final int pageSize;
-    private final boolean followsOwnWrites;
+    private final String prefix;
+    private final boolean hasValues;
+    private boolean followsOwnWrites;
+    private int pageSize = Limits.MAX_PAGE;
     private Iterator<Entry> page = Collections.emptyIterator();
     private @Nullable String lastKey;
     private boolean hasMorePages = true;
-
     private final Iteration iteration = new Iteration();
 
-    EntryPages(TopicClient<?> client, int pageSize, boolean followsOwnWrites) {
-        this.followsOwnWrites = followsOwnWrites;
+    /** @param hasValues whether the caller uses the payloads */
+    EntryPages(TopicClient<?> client, String prefix, boolean hasValues) {
         this.client = client;
-        this.pageSize = pageSize;
+        this.prefix = prefix;
+        this.hasValues = hasValues;
+    }
+
+    EntryPages followingOwnWrites() {
+        followsOwnWrites = true;
+        return this;
+    }
+
+    /** Returns whether there is no entry, for which it reads one key. */
+    boolean isEmpty() {
+        pageSize = 1;
+        return !hasNext();
     }
 
     @Override
@@ -45,10 +59,10 @@ final class EntryPages implements EntryCursor {
             client.localWrites().follow(iteration);
         }
         while (!page.hasNext() && hasMorePages) { // A page is empty if many entries have just expired.
-            Selection range = new Selection.Range("", lastKey, pageSize, Selection.Order.ASCENDING);
-            Page next = new PageRead<>(
-                            client, range, () -> client.peek(range, CommitSize.PIECE_BYTES), Function.identity())
-                    .run();
+            Selection range = new Selection.Range(prefix, lastKey, pageSize, Selection.Order.ASCENDING);
+            Page next = hasValues
+                    ? new PageRead<>(client, range, () -> client.peek(range), Function.identity()).run()
+                    : PageRead.keys(client, range);
             iteration.onPage(next);
             page = next.entries().stream().filter(iteration::includes).toList().iterator();
             hasMorePages = next.more();

@@ -21,7 +21,19 @@ final class FunctionChain<T> {
         ENDED
     }
 
-    private final ParallelRuns<T> runs;
+    /** The pause of the batch in which the chain starts. */
+    interface Pause<T> {
+
+        /** Returns {@code true} if the current thread has ended the pause, and holds the lock. */
+        boolean onChainEnded();
+
+        void onDetachedChainEnded(FunctionChain<T> chain, WriteOperation<T, ?> last);
+
+        /** Continues the batch on the thread of the host. */
+        void resume(@Nullable Operation<T, ?> host);
+    }
+
+    private final Pause<T> pause;
     private final List<WriteOperation<T, ?>> writes;
     private final AtomicReference<State> state = new AtomicReference<>(State.IN_BATCH);
 
@@ -34,8 +46,8 @@ final class FunctionChain<T> {
     private volatile @Nullable Invitation invitation;
     private volatile boolean isAwaited;
 
-    FunctionChain(TopicClient<T> client, ParallelRuns<T> runs, List<WriteOperation<T, ?>> writes, EntryCache cache) {
-        this.runs = runs;
+    FunctionChain(TopicClient<T> client, Pause<T> pause, List<WriteOperation<T, ?>> writes, EntryCache cache) {
+        this.pause = pause;
         this.writes = writes;
         this.remaining = writes;
         this.drafting = writes.size() == 1 ? null : Drafting.ofChain(client, cache.copyFor(writes), writes.size());
@@ -87,14 +99,14 @@ final class FunctionChain<T> {
 
     private void proceedInTask(@Nullable Operation<T, ?> host) {
         if (proceed(host)) {
-            runs.resume(host);
+            pause.resume(host);
         }
     }
 
     private void endWithout(FunctionOperation<T, ?> function) {
         function.markAbsent(writes);
         if (end(null)) {
-            runs.resume(null);
+            pause.resume(null);
         }
     }
 
@@ -107,9 +119,9 @@ final class FunctionChain<T> {
             }
         }
         if (state.getAndSet(State.ENDED) == State.IN_BATCH) {
-            return runs.onChainEnded();
+            return pause.onChainEnded();
         }
-        runs.onDetachedChainEnded(this, last);
+        pause.onDetachedChainEnded(this, last);
         return false;
     }
 

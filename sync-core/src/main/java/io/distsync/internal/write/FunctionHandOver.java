@@ -76,7 +76,7 @@ final class FunctionHandOver<T> {
                 requeue.accept(function);
                 absent.remove(function);
                 if (asleep.decrementAndGet() == 0) {
-                    client.spareCarrier().keep(function);
+                    client.spareCarrier().keep(function::needsCaller, client.throttle());
                 }
             });
         }

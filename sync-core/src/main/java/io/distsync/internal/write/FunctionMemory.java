@@ -23,11 +23,24 @@ final class FunctionMemory {
     /** The entry and the result, each as bytes and as an object. */
     private static final int COPIES = 4;
 
+    /** The call of a function. */
+    interface User {
+
+        boolean isDone();
+
+        boolean hasRun();
+
+        /** Returns the size of the largest entry or result so far. */
+        long largestValue();
+
+        void noteValue(long bytes);
+    }
+
     private final @Nullable RequestWindow window;
 
     // The monitor guards these fields. The maps are allocated for the first large value.
-    private Map<FunctionOperation<?, ?>, Long> held = Map.of();
-    private Map<FunctionOperation<?, ?>, CompletableFuture<Void>> waiting = Map.of();
+    private Map<User, Long> held = Map.of();
+    private Map<User, CompletableFuture<Void>> waiting = Map.of();
     private long heldBytes;
 
     private volatile boolean isUsed;
@@ -46,7 +59,7 @@ final class FunctionMemory {
 
     /** Reserves the expected size of the function's values. Returns {@code null}, or a future after which to request again. */
     @Nullable
-    CompletableFuture<?> request(FunctionOperation<?, ?> function) {
+    CompletableFuture<?> request(User function) {
         if (expectedBytes(function) < MIN_COUNTED_BYTES) {
             return null;
         }
@@ -59,7 +72,7 @@ final class FunctionMemory {
     }
 
     /** Works like {@link #request}, but does not wait. */
-    boolean tryRequest(FunctionOperation<?, ?> function) {
+    boolean tryRequest(User function) {
         if (expectedBytes(function) < MIN_COUNTED_BYTES) {
             return true;
         }
@@ -68,14 +81,14 @@ final class FunctionMemory {
         }
     }
 
-    private long expectedBytes(FunctionOperation<?, ?> function) {
+    private long expectedBytes(User function) {
         return function.largestValue() > 0 && function.hasRun()
                 ? function.largestValue()
                 : Math.max(function.largestValue(), typicalBytes);
     }
 
     /** Adjusts the reservation to the entries or the result. Returns {@code false} if the function must drop them and request again. */
-    boolean tryHold(FunctionOperation<?, ?> function, long bytes) {
+    boolean tryHold(User function, long bytes) {
         if (window == null || (bytes < MIN_COUNTED_BYTES && typicalBytes == 0)) {
             return true;
         }
@@ -91,7 +104,7 @@ final class FunctionMemory {
         return false;
     }
 
-    private boolean tryReserve(FunctionOperation<?, ?> function, long valueBytes) {
+    private boolean tryReserve(User function, long valueBytes) {
         if (!isUsed) {
             held = new HashMap<>();
             waiting = new LinkedHashMap<>();
@@ -110,12 +123,12 @@ final class FunctionMemory {
         return true;
     }
 
-    synchronized boolean isHeldBy(FunctionOperation<?, ?> function) {
+    synchronized boolean isHeldBy(User function) {
         return held.containsKey(function);
     }
 
     /** Ends the reservation or the wait of the function, and serves the waiting ones in their order. */
-    void release(FunctionOperation<?, ?> function) {
+    void release(User function) {
         if (!isUsed) {
             return;
         }

@@ -26,7 +26,7 @@ final class Invitation {
 
     /** Wakes the caller. Without a {@link #limit}, the invitation lasts as long as the call. */
     void send() {
-        function.setInvitation(this);
+        function.onInvited(this::miss);
         function.client().spareCarrier().wake(() -> function.suggestToCaller(this::accept));
         if (function.isDone()) {
             miss();

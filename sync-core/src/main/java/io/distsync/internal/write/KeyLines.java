@@ -151,7 +151,7 @@ final class KeyLines<T> {
                 ahead.onFollower();
             }
         }
-        write.setLines(this);
+        write.setLines(this::onChange);
         if (client.isAborted()) {
             write.abort(); // The closing thread may have missed the write.
         }

@@ -8,7 +8,9 @@ import io.distsync.internal.context.RemovalListener;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,15 @@ final class LocalWrites {
     private volatile @Nullable ThreadLocal<Deque<WeakReference<Iteration>>> iterations;
     private volatile @Nullable RemovalListener removals;
 
+    /** The writes that each thread has deferred. The map is replaced under the monitor, and is almost always empty. */
+    private volatile Map<Thread, Runnable> deferred = Map.of();
+
+    /** Ends a registration. */
+    interface Scope extends AutoCloseable {
+        @Override
+        void close();
+    }
+
     void setRemovalListener(RemovalListener listener) {
         removals = listener;
     }
@@ -33,10 +44,10 @@ final class LocalWrites {
         }
     }
 
-    void onRemovalOfAll() {
+    void onRemovalOfAll(String prefix) {
         RemovalListener listener = removals;
         if (listener != null) {
-            listener.onRemovalOfAll();
+            listener.onRemovalOfAll(prefix);
         }
     }
 
@@ -89,5 +100,26 @@ final class LocalWrites {
                         .filter(Objects::nonNull)
                         .map(Iteration::onWrite)
                         .toList();
+    }
+
+    /** Makes each call of this thread to the topic first send the writes that the thread has deferred. */
+    Scope runBeforeEachCall(Runnable send) {
+        Runnable outer = deferred.get(Thread.currentThread());
+        setDeferred(send);
+        return () -> setDeferred(outer);
+    }
+
+    private synchronized void setDeferred(@Nullable Runnable send) {
+        Map<Thread, Runnable> changed = new HashMap<>(deferred);
+        changed.compute(Thread.currentThread(), (thread, earlier) -> send);
+        deferred = changed.isEmpty() ? Map.of() : changed;
+    }
+
+    void beforeCall() {
+        Map<Thread, Runnable> all = deferred;
+        Runnable send = all.isEmpty() ? null : all.get(Thread.currentThread());
+        if (send != null) {
+            send.run();
+        }
     }
 }

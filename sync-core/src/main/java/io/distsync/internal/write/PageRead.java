@@ -6,8 +6,10 @@ import io.distsync.internal.context.RequestWindow;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A read of entries. It waits for the window of requests, in the {@link CallOrder} of its topic. */
 final class PageRead<T, R> extends ReadOperation<T, Page, R> implements RequestWindow.WaitingCall, CallOrder.Read {
@@ -28,6 +30,16 @@ final class PageRead<T, R> extends ReadOperation<T, Page, R> implements RequestW
             Function<Page, R> decoder) {
         super(client, request, decoder);
         this.selection = selection;
+    }
+
+    /** Reads entries whose payloads the caller ignores, and waits for them. */
+    static Page keys(TopicClient<?> client, Selection selection) {
+        return new PageRead<>(client, selection, () -> client.readKeys(selection), Function.identity()).run();
+    }
+
+    @Override
+    CompletableFuture<R> start(@Nullable Executor executor) {
+        return admitWaiting(executor, 0) ? super.start(executor) : future();
     }
 
     @Override

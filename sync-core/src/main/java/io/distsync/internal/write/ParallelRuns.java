@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The pause of a batch in which its {@linkplain FunctionChain chains} run side by side. Quick functions thus share one commit. Once another write
  * waits, the pause lasts only while chains keep ending. The batch then continues without the slow ones.
  */
-final class ParallelRuns<T> {
+final class ParallelRuns<T> implements FunctionChain.Pause<T> {
 
     /*
      * Threads. The lock belongs to the pause until one thread ends it: the caller that ends the last chain, or the timer. Any thread may call
@@ -98,8 +98,8 @@ final class ParallelRuns<T> {
         timeout = client.context().timer().schedule(onTimeout, client.isRemote() ? PATIENCE : LOCAL_PATIENCE);
     }
 
-    /** Returns {@code true} if the current thread has ended the pause, and holds the lock. */
-    boolean onChainEnded() {
+    @Override
+    public boolean onChainEnded() {
         if (running.decrementAndGet() != 0) {
             return false;
         }
@@ -111,7 +111,8 @@ final class ParallelRuns<T> {
     }
 
     /** Functions that have started together often end together, so an early one waits for a quarter of a round trip. */
-    void onDetachedChainEnded(FunctionChain<T> chain, WriteOperation<T, ?> last) {
+    @Override
+    public void onDetachedChainEnded(FunctionChain<T> chain, WriteOperation<T, ?> last) {
         Throttle throttle = client.throttle();
         lines.noteEnd(chain);
         if (detached.decrementAndGet() > 0 && throttle != null) {
@@ -122,7 +123,8 @@ final class ParallelRuns<T> {
         }
     }
 
-    void resume(@Nullable Operation<T, ?> host) {
+    @Override
+    public void resume(@Nullable Operation<T, ?> host) {
         resume.accept(host);
     }
 

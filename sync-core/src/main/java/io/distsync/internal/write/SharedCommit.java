@@ -109,7 +109,7 @@ final class SharedCommit<T> {
             sequentialPrefixes.add(sequential.prefix());
             return;
         }
-        String key = keyOf(mutation);
+        String key = CommitOperation.keyOf(mutation);
         if (mutation instanceof Mutation.Add) {
             addedBlindly.add(key);
         } else {
@@ -118,14 +118,6 @@ final class SharedCommit<T> {
         if (mutation instanceof Mutation.Delete || !ownChecks.contains(Check.exists(key))) {
             createdOrDeleted.add(key);
         }
-    }
-
-    /** Returns the key of a put, an addition or a delete. */
-    static String keyOf(Mutation mutation) {
-        if (mutation instanceof Mutation.Put put) {
-            return put.key();
-        }
-        return mutation instanceof Mutation.Add add ? add.key() : ((Mutation.Delete) mutation).key();
     }
 
     /** Only a commit that is alone has a selection. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +29,16 @@ final class SpareCarrier {
 
     private final AtomicReference<@Nullable Offer> offer = new AtomicReference<>();
 
-    /** Occupies the carrier of the current thread, which is the caller of the function, unless another caller does so. */
-    void keep(FunctionOperation<?, ?> function) {
+    /** Occupies the carrier of the current thread, unless another caller does so, or until its own call needs it. */
+    void keep(BooleanSupplier isNeeded, @Nullable Throttle throttle) {
         Offer own = new Offer(Thread.currentThread(), new CompletableFuture<>());
         if (!offer.compareAndSet(null, own)) {
             return;
         }
-        Throttle throttle = function.client().throttle();
         long wait = throttle == null ? 0 : Math.min(ROUND_TRIPS * throttle.commitNanos(), MAX_WAIT_NANOS);
         long deadline = TimeSource.system().nanos() + Math.max(MIN_WAIT_NANOS, wait);
         synchronized (own) {
-            while (!own.wakeUp.isDone() && !function.needsCaller() && !own.thread.isInterrupted()) {
+            while (!own.wakeUp.isDone() && !isNeeded.getAsBoolean() && !own.thread.isInterrupted()) {
                 long remaining = deadline - TimeSource.system().nanos();
                 if (remaining <= 0) {
                     break;

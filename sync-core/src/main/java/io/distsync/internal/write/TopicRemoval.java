@@ -100,7 +100,8 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
     }
 
     private CompletableFuture<?> readPage() {
-        return send(new PageRead<>(client(), Selection.first("", Limits.MAX_MUTATIONS), Function.identity()))
+        Selection first = Selection.first("", Limits.MAX_MUTATIONS);
+        return send(new ReadOperation<>(client(), () -> client().readKeys(first), Function.<Page>identity()))
                 .thenCompose(this::onPage);
     }
 

@@ -129,7 +129,7 @@ final class UpdateAll<T> extends FunctionOperation<T, Map<String, T>> {
             return e;
         }
         for (Mutation mutation : mutations) {
-            DraftEntry entry = draft.entry(SharedCommit.keyOf(mutation));
+            DraftEntry entry = draft.entry(CommitOperation.keyOf(mutation));
             if (mutation instanceof Mutation.Put put) {
                 draft.put(entry, put.payload(), put.lease());
             } else {

@@ -15,6 +15,7 @@ import io.distsync.backend.Scope;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.Codec;
+import io.distsync.internal.collection.NamedObjects;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.TimeSource;
@@ -66,7 +67,7 @@ class TopicRuntimesTest {
 
     @Test
     void namesOfCollectedRuntimesAreRemoved() {
-        TopicRuntimes runtimes = new TopicRuntimes();
+        NamedObjects<String, TopicRuntime<?>> runtimes = TopicRuntimes.create();
         ServiceContext context = ServiceContext.create(
                 "names",
                 LocalSyncBackend.create(),

@@ -96,7 +96,8 @@ final class CommitGroups {
         @Override
         public void run(Database.Session session, Consumer<Boolean> giveBack) {
             List<Member> members = new ArrayList<>(List.of(this));
-            members.addAll(workers.pool().withdraw(Member.class, MAX_COMMITS - 1));
+            members.addAll(
+                    workers.pool().withdraw(ConnectionPool.Kind.COMMON, Member.class, any -> true, MAX_COMMITS - 1));
             (members.size() == 1 ? alone : attempt(members)).run(session, giveBack);
         }
 
@@ -127,7 +128,7 @@ final class CommitGroups {
         }
 
         private void sendAlone() {
-            workers.pool().resubmit(deadline, alone);
+            workers.pool().resubmit(ConnectionPool.Kind.COMMON, deadline, alone);
         }
     }
 }

@@ -23,6 +23,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,15 @@ record JdbcAdmin(Database database, JdbcSettings settings, Workers workers, Back
         return read(
                 "the description of topic '" + topic + "'",
                 (dialect, connection) -> dialect.admin().describe(connection, settings.stored(topic)));
+    }
+
+    @Override
+    public CompletionStage<OptionalLong> count(String topic) {
+        return new SharedReads(workers)
+                .submitEqual(
+                        List.of("count", topic),
+                        "the count of topic '" + topic + "'",
+                        (dialect, connection) -> dialect.admin().count(connection, settings.stored(topic)));
     }
 
     @Override

@@ -113,7 +113,7 @@ final class JoinedTransaction implements BackendTransaction {
         String stored = stored(topic);
         requireNonNull(selection, "selection");
         return run("the read of topic '" + topic + "'", () -> {
-            Dialect.Read read = dialect.read(connection, stored, selection, true);
+            Dialect.Read read = dialect.read(connection, stored, selection, Dialect.Payloads.ALL, true);
             Page page = read.page();
             if (page != null && !read.staged().isEmpty()) {
                 Page staged = locked.contains(stored) ? null : versions.apply(read.staged());
@@ -156,7 +156,8 @@ final class JoinedTransaction implements BackendTransaction {
     }
 
     private Page lockAndRead(String stored, Selection selection) throws SQLException {
-        Page page = dialect.expireAndRead(connection, stored, selection, locking(List.of(stored), keysOf(selection)));
+        Page page = dialect.expireAndRead(
+                connection, stored, selection, Dialect.Payloads.ALL, locking(List.of(stored), keysOf(selection)));
         heads.put(stored, page.head());
         return page;
     }

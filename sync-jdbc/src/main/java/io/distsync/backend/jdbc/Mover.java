@@ -7,6 +7,7 @@ import io.distsync.backend.jdbc.internal.connection.HeadWriter;
 import io.distsync.backend.jdbc.internal.connection.Lanes;
 import io.distsync.backend.jdbc.internal.connection.SecondConnection;
 import io.distsync.backend.jdbc.internal.connection.Workers;
+import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.dialect.StagingTable;
 import io.distsync.backend.jdbc.internal.feed.Announcer;
 import io.distsync.error.NotAppliedException;
@@ -118,7 +119,8 @@ final class Mover {
     Page moveAndRead(String topic, Selection selection) {
         CompletableFuture<Page> reply = submit(
                         topic,
-                        (dialect, connection, locking) -> dialect.expireAndRead(connection, topic, selection, locking))
+                        (dialect, connection, locking) ->
+                                dialect.expireAndRead(connection, topic, selection, Dialect.Payloads.ALL, locking))
                 .thenApply(page -> {
                     announcer.announce(topic, page.head());
                     return page;

@@ -11,14 +11,17 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Renews leases with urgent calls, so that no queue of commits delays them. */
+/** Renews leases with urgent calls, so that no queue of commits delays them. Waiting calls {@linkplain SharedStatements share a statement}. */
 record Renewer(JdbcSettings settings, Workers workers) {
 
     private static final String ACTION = "the renewal of leases";
+    private static final int MAX_SHARING_LEASES = 16;
     private static final Dialect.Locking WAIT = Dialect.Locking.waitingFor(Duration.ofSeconds(1));
 
     /** Implements {@link SyncBackend#keepAlive}. */
@@ -27,13 +30,45 @@ record Renewer(JdbcSettings settings, Workers workers) {
             return CompletableFuture.completedFuture(List.of());
         }
         Database.Call<List<Lease>> call = (dialect, connection) -> renew(dialect, connection, leases);
-        return workers.submit(ConnectionPool.Kind.URGENT, ACTION, Workers.Effect.WRITE, workers.deadline(), call);
+        if (leases.size() > MAX_SHARING_LEASES) {
+            return workers.submit(ConnectionPool.Kind.URGENT, ACTION, Workers.Effect.WRITE, workers.deadline(), call);
+        }
+        return new SharedStatements(workers.pool(), ConnectionPool.Kind.URGENT)
+                .submit(
+                        ACTION,
+                        workers.deadline(),
+                        leases,
+                        workers.attempt(ACTION, Workers.Effect.WRITE, call),
+                        calls -> workers.attempt(
+                                ACTION,
+                                Workers.Effect.WRITE,
+                                (dialect, connection) -> renewTogether(dialect, connection, calls)));
+    }
+
+    /** Waits for no lock. A call with a locked entry is repeated by itself. */
+    private SharedStatements.Answers<List<Lease>, List<Lease>> renewTogether(
+            Dialect dialect, Connection connection, List<List<Lease>> calls) throws SQLException {
+        List<Lease> all = calls.stream().flatMap(List::stream).toList();
+        List<Dialect.Renewal> outcomes = dialect.renew(connection, stored(all), WAIT);
+        Map<Lease, Dialect.Renewal> byLease = new HashMap<>();
+        for (int i = 0; i < all.size(); i++) {
+            byLease.put(all.get(i), outcomes.get(i));
+        }
+        return own -> own.stream().anyMatch(lease -> byLease.get(lease) == Dialect.Renewal.BUSY)
+                ? null
+                : own.stream()
+                        .filter(lease -> byLease.get(lease) == Dialect.Renewal.GONE)
+                        .toList();
+    }
+
+    private List<Lease> stored(List<Lease> leases) {
+        return leases.stream()
+                .map(lease -> new Lease(settings.stored(lease.topic()), lease.key(), lease.id()))
+                .toList();
     }
 
     private List<Lease> renew(Dialect dialect, Connection connection, List<Lease> leases) throws SQLException {
-        List<Lease> stored = leases.stream()
-                .map(lease -> new Lease(settings.stored(lease.topic()), lease.key(), lease.id()))
-                .toList();
+        List<Lease> stored = stored(leases);
         List<Dialect.Renewal> outcomes = dialect.renew(connection, stored, WAIT);
         List<Lease> gone = new ArrayList<>();
         for (int i = 0; i < outcomes.size(); i++) {

@@ -156,7 +156,8 @@ class CommitGroupsTest {
                     workers.submit("late", Workers.Effect.NONE, System.nanoTime() - 1, (dialect, connection) -> true);
             var timely = workers.submit("timely", Workers.Effect.NONE, (dialect, connection) -> true);
 
-            assertThat(workers.pool().withdraw(ConnectionPool.Borrower.class, 2))
+            assertThat(workers.pool()
+                            .withdraw(ConnectionPool.Kind.COMMON, ConnectionPool.Borrower.class, any -> true, 2))
                     .hasSize(1);
             workers.pool().shutDown();
 
@@ -176,9 +177,10 @@ class CommitGroupsTest {
             IntStream.of(0, 1, 3)
                     .forEach(i -> workers.pool().submit(ConnectionPool.Kind.COMMON, deadline + i, calls.get(i)));
 
-            workers.pool().resubmit(deadline + 2, calls.get(2));
+            workers.pool().resubmit(ConnectionPool.Kind.COMMON, deadline + 2, calls.get(2));
 
-            assertThat(workers.pool().withdraw(ConnectionPool.Borrower.class, 4))
+            assertThat(workers.pool()
+                            .withdraw(ConnectionPool.Kind.COMMON, ConnectionPool.Borrower.class, any -> true, 4))
                     .isEqualTo(calls);
             workers.pool().shutDown();
         });

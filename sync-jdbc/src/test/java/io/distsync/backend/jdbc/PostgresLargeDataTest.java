@@ -87,8 +87,8 @@ class PostgresLargeDataTest {
                 store.execute("UPDATE clock SET now = now + 1000");
                 connection.setAutoCommit(false);
                 connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ); // hides the sweeps
-                assertThat(dialect.readBounded(connection, "t", range))
-                        .isEqualTo(dialect.read(connection, "t", range, true));
+                assertThat(dialect.read(connection, "t", range, Dialect.Payloads.BOUNDED, true))
+                        .isEqualTo(dialect.read(connection, "t", range, Dialect.Payloads.ALL, true));
                 connection.commit();
                 switch (random.nextInt(6)) {
                     case 0 -> map.put(key, LARGE);

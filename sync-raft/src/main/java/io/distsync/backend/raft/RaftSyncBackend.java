@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.distsync.admin.ResourceKind;
 import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.raft.internal.disk.Address;
 import io.distsync.backend.raft.internal.disk.OfflineReader;
@@ -113,6 +114,12 @@ public final class RaftSyncBackend extends ForwardingSyncBackend {
      * Reads the median of the wall clocks of the voters. The read fails if no majority replies, or if the replies leave the
      * median uncertain by more than a minute.
      */
+    /** The member has the values in its memory, so they need no bound. */
+    @Override
+    public CompletionStage<Page> readKeys(String topic, Selection selection) {
+        return read(topic, selection);
+    }
+
     @Override
     public CompletionStage<Optional<Instant>> readClock() {
         return super.readClock();

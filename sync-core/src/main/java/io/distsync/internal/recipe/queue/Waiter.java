@@ -44,6 +44,8 @@ public abstract class Waiter {
     private boolean stopped;
     private int lastReadSent;
     private int lastReadReplied;
+    private int readsInFlight;
+    private boolean isWoken;
 
     /** Whether any reply has shown that other entries block this waiter. */
     private boolean knownBlocked;
@@ -87,9 +89,14 @@ public abstract class Waiter {
     /** Returns whether a watch stays useful whatever the next read returns. If not, each read closes the watch. */
     protected abstract boolean watchesWholeQueue();
 
-    /** Reads the queue again. Any thread may call this method. */
+    /** Reads the queue again. Calls during a read share the next one. Any thread may call this method. */
     public final void wake() {
-        post(() -> read(request.entry().leased().key()));
+        post(() -> {
+            isWoken = readsInFlight > 0;
+            if (!isWoken) {
+                read(request.entry().leased().key());
+            }
+        });
     }
 
     private void perform(Step step) {
@@ -148,12 +155,17 @@ public abstract class Waiter {
     /** Passes the reply of a read to the handler. If the read fails, the waiter reads the queue again after a delay. */
     protected final <V> void whenReplied(CompletableFuture<V> read, Consumer<V> handler) {
         int number = ++lastReadSent;
+        readsInFlight++;
         startTimer();
         var unused = read.whenComplete((reply, failure) -> post(() -> {
+            readsInFlight--;
             readFailure = failure;
             if (failure == null) {
                 lastReadReplied = Math.max(lastReadReplied, number);
                 handler.accept(reply);
+                if (isWoken) {
+                    wake();
+                }
             } else {
                 log.debug("Failed to read the queue of {}; retrying", request, failure);
                 request.schedule(RETRY_DELAY, this::wake);

@@ -73,6 +73,7 @@ final class CircuitBreakerBackend extends ForwardingSyncBackend {
 
     private static final Set<State> PERMITTING_STATES = EnumSet.of(State.CLOSED, State.DISABLED, State.METRICS_ONLY);
 
+    private final SyncBackend backend;
     private final CircuitBreaker breaker;
     private final Duration openAfter;
     private final Duration probeInterval;
@@ -97,6 +98,7 @@ final class CircuitBreakerBackend extends ForwardingSyncBackend {
             Scheduler scheduler,
             TimeSource time) {
         super(backend);
+        this.backend = backend;
         this.breaker = breaker;
         this.openAfter = openAfter;
         this.probeInterval = probeInterval;
@@ -109,6 +111,11 @@ final class CircuitBreakerBackend extends ForwardingSyncBackend {
     @Override
     public CompletionStage<Page> read(String topic, Selection selection) {
         return guarded(topic, () -> super.read(topic, selection));
+    }
+
+    @Override
+    public CompletionStage<Page> readKeys(String topic, Selection selection) {
+        return guarded(topic, () -> backend.readKeys(topic, selection));
     }
 
     @Override

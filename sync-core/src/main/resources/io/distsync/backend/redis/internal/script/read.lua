@@ -1,7 +1,7 @@
 -- Reads a consistent snapshot of entries. This script starts with topic.lua.
 --
 -- ARGV[2..]  a selection, the bytes after which 0 replaces the payloads of keys (KeyRead.java)
---            the allowance for the reply in bytes (0: any size)
+--            the allowance for the reply in bytes (0: any size, -1: empty payloads)
 -- Reply      P(age), {head (absent for an unwritten topic), more, then key, version, payload and lease of each entry}
 --            B(ig), the size of a page that exceeds the allowance
 
@@ -21,6 +21,7 @@ if typeError then
   return typeError
 end
 local allowance = tonumber(ARGV[#ARGV])
+S.omitsPayloads = allowance < 0
 local maxBytes = ARGV[2] == 'k' and tonumber(ARGV[#ARGV - 1]) or allowance > 0 and @page-bytes@ or nil
 local page = ARGV[2] == 'n' and {S.head, 0} or readPage(2, maxBytes)
 if next(S.changed) or (S.idle > 0 and ARGV[2] ~= 'n') then

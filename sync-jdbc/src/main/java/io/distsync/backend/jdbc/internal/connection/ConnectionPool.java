@@ -148,10 +148,10 @@ public final class ConnectionPool {
         queue(new Request(kind, borrower, System.nanoTime(), deadline), line(kind).waiting::add);
     }
 
-    /** Queues a common call that has waited before, ahead of the calls with a later deadline. */
-    public void resubmit(long deadline, Borrower borrower) {
+    /** Queues a call that has waited before, ahead of the calls with a later deadline. */
+    public void resubmit(Kind kind, long deadline, Borrower borrower) {
         try {
-            queue(new Request(Kind.COMMON, borrower, System.nanoTime(), deadline), common::insertByDeadline);
+            queue(new Request(kind, borrower, System.nanoTime(), deadline), line(kind)::insertByDeadline);
         } catch (OutOfMemoryError noThread) {
             // The call is queued, and the other members of its group still need their outcomes.
         }
@@ -168,15 +168,13 @@ public final class ConnectionPool {
         request.borrower().fail(closed());
     }
 
-    /** Removes the oldest common calls of a type that may still start. The caller becomes responsible for their outcomes. */
-    public <B extends Borrower> List<B> withdraw(Class<B> type, int limit) {
-        return withdraw(type, call -> true, limit);
-    }
-
-    public synchronized <B extends Borrower> List<B> withdraw(Class<B> type, Predicate<B> condition, int limit) {
+    /** Removes the oldest calls of a type that may still start. The caller becomes responsible for their outcomes. */
+    public synchronized <B extends Borrower> List<B> withdraw(
+            Kind kind, Class<B> type, Predicate<B> condition, int limit) {
         List<B> withdrawn = new ArrayList<>();
         long now = System.nanoTime();
-        for (Iterator<Request> requests = common.waiting.iterator(); requests.hasNext() && withdrawn.size() < limit; ) {
+        for (Iterator<Request> requests = line(kind).waiting.iterator();
+                requests.hasNext() && withdrawn.size() < limit; ) {
             Request request = requests.next();
             if (type.isInstance(request.borrower())
                     && now - request.deadline() <= 0

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The part of a {@link Dialect} that serves {@code JdbcAdmin}. Its reads never wait for a locked topic. */
 public interface AdminStatements {
@@ -40,6 +41,8 @@ public interface AdminStatements {
     List<Name> names(Connection connection, String low, String high, int limit) throws SQLException;
 
     Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException;
+
+    OptionalLong count(Connection connection, String topic) throws SQLException;
 
     TimedPage peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException;
 

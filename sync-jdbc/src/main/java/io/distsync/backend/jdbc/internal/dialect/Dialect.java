@@ -54,6 +54,15 @@ public interface Dialect {
      */
     record Read(@Nullable Page page, boolean reportUse, Map<String, Payload> staged) {}
 
+    /** The payloads that a read returns. */
+    enum Payloads {
+        ALL,
+        /** A range ends with the entry that reaches a size. The next page may then be empty. */
+        BOUNDED,
+        /** Each payload is empty. A range passes over overdue entries, unless it has no other entry. */
+        NONE
+    }
+
     /** A commit that {@code CommitGroups} admits, with the stored name of its topic. */
     record Put(String topic, Commit commit) {}
 
@@ -104,16 +113,11 @@ public interface Dialect {
         PERMANENT
     }
 
-    Read read(Connection connection, String topic, Selection selection, boolean joined) throws SQLException;
+    Read read(Connection connection, String topic, Selection selection, Payloads payloads, boolean joined)
+            throws SQLException;
 
     /** Locks the head, expires the overdue entries of the selection and reads the others. */
-    Page expireAndRead(Connection connection, String topic, Selection selection, Locking locking) throws SQLException;
-
-    /** Reads like {@link #read}, but ends the range with the entry that reaches a size. The next page may then be empty. */
-    Read readBounded(Connection connection, String topic, Selection.Range range) throws SQLException;
-
-    /** Combines {@link #expireAndRead} with the bound of {@link #readBounded}. */
-    Page expireAndReadBounded(Connection connection, String topic, Selection.Range range, Locking locking)
+    Page expireAndRead(Connection connection, String topic, Selection selection, Payloads payloads, Locking locking)
             throws SQLException;
 
     /** Evaluates a commit, and throws a {@link RejectedException} if the contract rejects it. */

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -108,6 +109,13 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                     WINDOW page AS (ORDER BY key ROWS UNBOUNDED PRECEDING)) measured) marked
             WHERE needed ORDER BY number""".replace("@limit@", Integer.toString(Limits.MAX_PAGE));
 
+    /** Finds the ended leases by their deadline, whatever the size of the topic is. A renewable one may have a grace period. */
+    private static final String COUNT = """
+            SELECT entries - ended.count AS entries, coalesce(ended.renewable, false) AS is_uncertain
+            FROM @schema@.sync_describe(?) details, LATERAL (
+                SELECT count(*), bool_or(renewable) AS renewable FROM @schema@.sync_entry
+                WHERE details.longest_ttl > 0 AND deadline BETWEEN 0 AND (SELECT @schema@.sync_now()) AND topic || '' = ?) ended""";
+
     @Override
     public List<Name> names(Connection connection, String low, String high, int limit) throws SQLException {
         return dialect.call(
@@ -126,6 +134,23 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 false,
                 arguments -> arguments.text(topic),
                 row -> row.next() ? Optional.of(toDetails(row)) : Optional.empty());
+    }
+
+    @Override
+    public OptionalLong count(Connection connection, String topic) throws SQLException {
+        return dialect.call(
+                connection,
+                inSchema(COUNT),
+                false,
+                arguments -> arguments.text(topic).text(topic),
+                row -> {
+                    if (!row.next()) {
+                        return OptionalLong.of(0);
+                    }
+                    return row.getBoolean("is_uncertain")
+                            ? OptionalLong.empty()
+                            : OptionalLong.of(row.getLong("entries"));
+                });
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
 import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.dialect.Dialect.Payloads;
 import io.distsync.backend.jdbc.internal.dialect.EvictionTable;
 import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import io.distsync.backend.jdbc.internal.dialect.StagingTable;
@@ -42,7 +43,7 @@ import org.postgresql.util.PSQLWarning;
 public final class PostgresDialect implements Dialect {
 
     private static final int MAX_HISTORY_BYTES = 8 << 20;
-    private static final int MAX_SNAPSHOT_BYTES = 4 << 20;
+    static final int MAX_SNAPSHOT_BYTES = 4 << 20;
     private static final int MAX_SWEEP = 200;
 
     /** PostgreSQL limits a notification to 8,000 bytes. */
@@ -161,51 +162,36 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public Read read(Connection connection, String topic, Selection selection, boolean joined) throws SQLException {
+    public Read read(Connection connection, String topic, Selection selection, Payloads payloads, boolean joined)
+            throws SQLException {
         return call(
                 connection,
-                read,
+                with(payloads, payloads == Payloads.BOUNDED ? callOf("sync_read_packed", 5) : read),
                 joined,
                 arguments -> arguments.text(topic).selection(selection),
-                rows -> PostgresReplies.read(rows, selection));
+                rows -> PostgresReplies.read(rows, selection, payloads));
     }
 
     @Override
-    public Page expireAndRead(Connection connection, String topic, Selection selection, Locking locking)
+    public Page expireAndRead(
+            Connection connection, String topic, Selection selection, Payloads payloads, Locking locking)
             throws SQLException {
         return call(
                 connection,
-                expireAndRead,
+                with(payloads, expireAndRead),
                 locking,
                 arguments -> arguments.text(topic).selection(selection).locking(locking),
-                rows -> requireNonNull(PostgresReplies.read(rows, selection).page()));
+                rows -> requireNonNull(
+                        PostgresReplies.read(rows, selection, payloads).page()));
     }
 
-    @Override
-    public Read readBounded(Connection connection, String topic, Selection.Range range) throws SQLException {
-        return callBounded(
-                connection,
-                callOf("sync_read_packed", 5),
-                range,
-                arguments -> arguments.text(topic).selection(range));
-    }
-
-    @Override
-    public Page expireAndReadBounded(Connection connection, String topic, Selection.Range range, Locking locking)
-            throws SQLException {
-        Binder binder = arguments -> arguments.text(topic).selection(range).locking(locking);
-        return requireNonNull(
-                callBounded(connection, expireAndRead, range, binder).page());
-    }
-
-    private Read callBounded(Connection connection, String call, Selection.Range range, Binder binder)
-            throws SQLException {
-        return call(
-                connection,
-                BOUNDED.replace("{call}", call),
-                false,
-                binder,
-                rows -> PostgresReplies.read(rows, range, MAX_SNAPSHOT_BYTES));
+    private static String with(Payloads payloads, String call) {
+        return switch (payloads) {
+            case ALL -> call;
+            case BOUNDED -> BOUNDED.replace("{call}", call);
+            case NONE ->
+                "SELECT tag, index, epoch, revision, link, key, lease, ''::bytea AS payload FROM (" + call + ") reply";
+        };
     }
 
     @Override

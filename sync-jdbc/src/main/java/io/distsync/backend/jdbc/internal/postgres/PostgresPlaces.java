@@ -86,7 +86,8 @@ final class PostgresPlaces implements PlaceTable {
         int ahead = PostgresDialect.only(rows).getInt("index");
         Page entries = ahead > 0
                 ? null
-                : PostgresReplies.read(rows, Selection.keys(place.keys())).page();
+                : PostgresReplies.read(rows, Selection.keys(place.keys()), Dialect.Payloads.ALL)
+                        .page();
         return new Standing(ahead, Optional.ofNullable(entries));
     }
 
@@ -106,8 +107,8 @@ final class PostgresPlaces implements PlaceTable {
                         .bigint(entry.known().revision())
                         .range(entry.selection())
                         .millis(wait),
-                rows -> Optional.ofNullable(
-                        PostgresReplies.read(rows, entry.selection()).page()));
+                rows -> Optional.ofNullable(PostgresReplies.read(rows, entry.selection(), Dialect.Payloads.ALL)
+                        .page()));
     }
 
     @Override

@@ -43,7 +43,7 @@ final class PostgresReplies {
 
         private final List<Entry> entries = new ArrayList<>();
         private Version head = Version.ABSENT;
-        private boolean overdue;
+        private int overdue;
         private final Map<String, Payload> staged = new HashMap<>();
         private boolean reportUse;
         private long payloadBytes;
@@ -64,7 +64,7 @@ final class PostgresReplies {
                     if (row.getInt("index") == 1) {
                         staged.put(StoredText.decode(row.getBytes("key")), Payload.ofBytes(row.getBytes("payload")));
                     } else {
-                        overdue = true;
+                        overdue++;
                     }
                 }
                 default -> throw new SQLException("the reply has the unknown tag " + tag);
@@ -101,21 +101,20 @@ final class PostgresReplies {
         }
     }
 
-    static Dialect.Read read(ResultSet rows, Selection selection) throws SQLException {
-        return read(rows, selection, Long.MAX_VALUE);
-    }
-
-    /** Converts a reply that lacks the entries after a number of payload bytes. */
-    static Dialect.Read read(ResultSet rows, Selection selection, long maxBytes) throws SQLException {
+    static Dialect.Read read(ResultSet rows, Selection selection, Dialect.Payloads payloads) throws SQLException {
         Selected selected = new Selected();
         while (rows.next()) {
             selected.add(rows.getString("tag"), rows);
         }
         Page page = selected.toPage(selection);
-        if (selected.payloadBytes >= maxBytes) {
+        boolean needsLock = selected.overdue > 0;
+        if (payloads == Dialect.Payloads.BOUNDED && selected.payloadBytes >= PostgresDialect.MAX_SNAPSHOT_BYTES) {
             page = new Page(page.head(), page.entries(), true);
+        } else if (payloads == Dialect.Payloads.NONE && selection instanceof Selection.Range range) {
+            page = new Page(page.head(), page.entries(), selected.entries.size() + selected.overdue > range.limit());
+            needsLock = page.more() && page.entries().isEmpty();
         }
-        return new Dialect.Read(selected.overdue ? null : page, selected.reportUse, selected.staged);
+        return new Dialect.Read(needsLock ? null : page, selected.reportUse, selected.staged);
     }
 
     static CommitResult commit(ResultSet rows, Commit commit, List<LogRecord.Step> steps, Consumer<String> contended)

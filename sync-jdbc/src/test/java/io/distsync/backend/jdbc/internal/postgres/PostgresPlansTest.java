@@ -199,7 +199,8 @@ class PostgresPlansTest {
         eventually()
                 .until(
                         () -> { // a group skips a head that a sweep holds
-                            Version head = dialect.expireAndRead(session, "map", Selection.none(), locking)
+                            Version head = dialect.expireAndRead(
+                                            session, "map", Selection.none(), Dialect.Payloads.ALL, locking)
                                     .head();
                             dialect.commit(
                                     session,

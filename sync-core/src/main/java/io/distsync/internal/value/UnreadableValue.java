@@ -1,13 +1,11 @@
-package io.distsync.internal.context;
-
-import io.distsync.error.UndecodableStateException;
+package io.distsync.internal.value;
 
 /** Stands for a value in the outcome of an applied commit, if this node cannot decode it. */
-public record UnreadableValue(UndecodableStateException reason) {
+public record UnreadableValue(RuntimeException reason) {
 
     /** Returns the stand-in, which only {@link io.distsync.Versioned} may hold. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Its accessor throws instead of returning it.
-    public static <V> V of(UndecodableStateException reason) {
+    public static <V> V of(RuntimeException reason) {
         return (V) new UnreadableValue(reason);
     }
 

@@ -1,0 +1,125 @@
+package io.distsync.internal.write;
+
+import io.distsync.CommitOutcome;
+import io.distsync.backend.Check;
+import io.distsync.backend.Mutation;
+import io.distsync.backend.Payload;
+import io.distsync.backend.Selection;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.version.Limits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the mutations of one call on a whole map, and commits them in pieces of a bounded size. A mutation whose check fails is left out,
+ * and the caller handles its key by itself. Only the calling thread uses this class.
+ */
+final class Pieces<T> {
+
+    private record Step(@Nullable Check check, Mutation mutation) {}
+
+    private final TopicClient<T> client;
+    private final UpdatePipeline<T> pipeline;
+    private final long maxBytes;
+    private final Deque<String> conflicts = new ArrayDeque<>();
+    private List<Step> piece = new ArrayList<>();
+    private long bytes;
+    private long changes;
+    private @Nullable RuntimeException failure;
+
+    Pieces(TopicClient<T> client, UpdatePipeline<T> pipeline) {
+        this.client = client;
+        this.pipeline = pipeline;
+        this.maxBytes =
+                Math.min(CommitSize.PIECE_BYTES, client.format().limits().maxPayloadBytes());
+    }
+
+    void add(Mutation mutation) {
+        add(null, mutation, null);
+    }
+
+    /** @param checked the stored value, which counts because a conflict returns it */
+    void add(@Nullable Check check, Mutation mutation, @Nullable Payload checked) {
+        long size = Math.max(FunctionMemory.sizeOf(mutation.payload()), FunctionMemory.sizeOf(checked));
+        if (piece.size() == Limits.MAX_MUTATIONS || bytes + size > maxBytes) {
+            flush();
+        }
+        piece.add(new Step(check, mutation));
+        bytes += size;
+    }
+
+    /** Commits the collected mutations. After a failure, it throws that again, because a function of the application may have caught it. */
+    void flush() {
+        List<Step> rest = piece;
+        piece = new ArrayList<>(); // first, because a commit is a call of this thread too
+        bytes = 0;
+        try {
+            while (failure == null && !rest.isEmpty()) {
+                rest = commit(rest);
+            }
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Returns the steps to repeat. */
+    private List<Step> commit(List<Step> steps) {
+        List<Mutation> mutations = steps.stream().map(Step::mutation).toList();
+        List<Check> checks =
+                steps.stream().map(Step::check).filter(Objects::nonNull).toList();
+        CommitOperation<T> commit = new CommitOperation<>(client, checks, mutations, Selection.none());
+        commit.decodesEntries = false;
+        if (!(pipeline.run(commit) instanceof CommitOutcome.Conflict<T> conflict)) {
+            changes += commit.changeCount();
+            return List.of();
+        }
+        Set<Check> failed =
+                conflict.failed().stream().map(CommitOutcome.Failed::check).collect(Collectors.toSet());
+        List<Step> rest = new ArrayList<>();
+        for (Step step : steps) {
+            var unused = failed.contains(step.check())
+                    ? conflicts.add(CommitOperation.keyOf(step.mutation()))
+                    : rest.add(step);
+        }
+        return rest;
+    }
+
+    void addConflict(String key) {
+        conflicts.add(key);
+    }
+
+    /** Passes on each key whose check has failed so far, after the collected mutations. The action returns whether it has changed the entry. */
+    void resolveConflicts(Predicate<String> action) {
+        while (!conflicts.isEmpty()) {
+            flush();
+            if (action.test(conflicts.remove())) {
+                changes++;
+            }
+        }
+    }
+
+    /** Returns the number of confirmed changes. */
+    long changes() {
+        return changes;
+    }
+
+    /** Returns the failure of the whole call, which must not appear as not applied once a part is applied. */
+    RuntimeException failureOfCall(RuntimeException cause, String remedy) {
+        return changes == 0 && !(cause instanceof OutcomeUnknownException)
+                ? cause
+                : new OutcomeUnknownException(
+                        "the write of many entries to topic '" + client.givenName() + "' has stopped after " + changes
+                                + " changes were confirmed" + remedy + ": " + cause.getMessage(),
+                        cause);
+    }
+}
