@@ -18,17 +18,10 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import static io.distsync.testsupport.prerequisite.Prerequisite.WALL_CLOCK;
 
 import io.distsync.backend.BackendFixture;
-import io.distsync.testkit.SyncTestKit;
+import io.distsync.testkit.CoreTestKit;
 import io.distsync.testsupport.prerequisite.Lacks;
-import io.distsync.testsupport.tier.WithoutSuites;
 
-/** Runs the test kit on the local backend, beside {@link LocalLeasesConformanceTest} in another JVM. */
-@WithoutSuites({
-    SyncTestKit.Locks.class,
-    SyncTestKit.Semaphores.class,
-    SyncTestKit.Elections.class,
-    SyncTestKit.Registry.class
-})
+/** Runs the suites of the SPI and of the service on the local backend. */
 @Lacks({
     WALL_CLOCK,
     CONNECTION,
@@ -47,7 +40,7 @@ import io.distsync.testsupport.tier.WithoutSuites;
     SERIALIZES,
     SHARED_CACHE_LEVEL
 })
-class LocalConformanceTest extends SyncTestKit {
+class LocalConformanceTest extends CoreTestKit {
 
     @Override
     protected BackendFixture backendFixture() {

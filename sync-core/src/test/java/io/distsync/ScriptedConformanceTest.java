@@ -11,6 +11,7 @@ import io.distsync.backend.BackendFixture;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.ConfigDocument;
 import io.distsync.config.SyncConfig;
+import io.distsync.testkit.CoreTestKit;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the test kit on a {@link ScriptedBackend}, which serializes payloads, delays feeds and breaks connections. */
 @WithoutSuites({
-    SyncTestKit.Backend.class,
+    CoreTestKit.Backend.class,
     SyncTestKit.Elections.class,
     SyncTestKit.Registry.class,
     SyncTestKit.FirstReads.class,

@@ -5,7 +5,7 @@ import io.distsync.backend.CacheStore.Address;
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.Payload;
 import io.distsync.internal.message.Text;
-import io.distsync.internal.service.InvalidationMessages;
+import io.distsync.internal.recipe.cache.InvalidationMessages;
 import io.distsync.internal.text.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.distsync.backend.PayloadFormat;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.recipe.cache.TopicCacheStore;
 import io.distsync.internal.text.TopicName;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -134,7 +135,7 @@ public final class SyncCaches implements AutoCloseable {
         }
         OpenCaches caches = started;
         if (caches == null) {
-            CacheStore store = givenStore == null ? runtime.service().openCacheStore() : givenStore;
+            CacheStore store = givenStore == null ? TopicCacheStore.unlessBackendHasOne(runtime.service()) : givenStore;
             caches = new OpenCaches(new CacheContext(store, runtime, loaderDecorator));
             caches.start();
             started = caches;

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.distsync.SyncService;
 import io.distsync.backend.CacheStore.State;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.recipe.cache.TopicCacheStore;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,7 @@ class OpenCachesTest {
     private final VirtualTime time = new VirtualTime();
     private final SyncService service = SyncService.local();
     private final OpenCaches caches = new OpenCaches(new CacheContext(
-            service.openCacheStore(),
+            TopicCacheStore.unlessBackendHasOne(service),
             RecipeRuntime.builder(service, "caches").time(time).scheduler(time).build(),
             null));
 

@@ -10,7 +10,6 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.distsync.internal.concurrent.Randomness;
-import io.distsync.job.SyncJobs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -227,7 +226,7 @@ public final class Simulation implements AutoCloseable {
         if (event.getLevel().equals(Level.WARN)) {
             warnings.add(event.getMessage());
         } else if (!UndecodableWorkload.causes(event.getFormattedMessage())
-                && !event.getLoggerName().startsWith(SyncJobs.class.getPackageName())
+                && !event.getLoggerName().startsWith("io.distsync.job")
                 && (cause == null || !cause.getClassName().equals(SimulatedProcess.KilledException.class.getName()))) {
             check(false, "", "log", "%s %s", event.getFormattedMessage(), ThrowableProxyUtil.asString(cause));
         }

@@ -3,12 +3,13 @@ package io.distsync.simulation;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.distsync.internal.concurrent.Randomness;
-import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.thread.DaemonThreads;
 import io.distsync.time.TimeSource;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ public final class Timeline implements TimeSource {
 
     private static final long START_MILLIS = 1_700_000_000_000L;
     private static final int MAX_EVENTS_PER_SECOND = 500_000;
-    private static final Executor THREADS = Callbacks.growingPool("simulation");
+    private static final Executor THREADS = Executors.newCachedThreadPool(new DaemonThreads().named("simulation"));
 
     private record Event(long dueNanos, long order, Runnable task) implements Comparable<Event> {
 

@@ -3,12 +3,10 @@ package io.distsync.testkit;
 import io.distsync.FirstReadConformance;
 import io.distsync.HolderReadConformance;
 import io.distsync.ServiceFixture;
-import io.distsync.SyncServiceConformance;
 import io.distsync.admin.AuditConformance;
 import io.distsync.admin.CoordinationInventoryConformance;
 import io.distsync.admin.TopicInventoryConformance;
 import io.distsync.backend.BackendFixture;
-import io.distsync.backend.SyncBackendConformance;
 import io.distsync.backup.BackupConformance;
 import io.distsync.cache.CacheConformance;
 import io.distsync.config.ConfigConformance;
@@ -39,37 +37,7 @@ import org.junit.jupiter.api.Nested;
  * mvn test -Dgroups=locks} runs only the suite of locks. The cases must run one at a time in each JVM, because each
  * case checks that no thread has leaked.
  */
-public abstract class SyncTestKit {
-
-    /** Creates the fixture for one test case. The suite closes it. The store may contain topics of other cases. */
-    protected abstract BackendFixture backendFixture();
-
-    /**
-     * Creates the fixture for one test case of the service or of a recipe. By default, each node is a client of {@link
-     * #backendFixture()}. Override this method to delay feeds, to configure the services, or to return a {@link
-     * io.distsync.cache.CacheFixture} for a backend with a shared cache level.
-     */
-    protected ServiceFixture serviceFixture() {
-        return ServiceFixture.of(backendFixture());
-    }
-
-    /** The suite of the backend SPI, with the tag {@code backend}. */
-    @Nested
-    public class Backend extends SyncBackendConformance {
-        @Override
-        protected BackendFixture fixture() {
-            return backendFixture();
-        }
-    }
-
-    /** The suite of the service, with the tag {@code service}. */
-    @Nested
-    public class Service extends SyncServiceConformance {
-        @Override
-        protected ServiceFixture createFixture() {
-            return serviceFixture();
-        }
-    }
+public abstract class SyncTestKit extends CoreTestKit {
 
     /** The suite of the inventory of topics and nodes, with the tag {@code topic-inventory}. */
     @Nested

@@ -8,6 +8,7 @@ import io.distsync.Shared;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.redis.RedisCacheFixture;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.testkit.CoreTestKit;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.redis.RedisServer;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the test kit on one Redis server and one broker, beside {@link KafkaBackendConformanceTest} in another JVM. */
 @ServerTest
-@WithoutSuites(SyncTestKit.Backend.class)
+@WithoutSuites(CoreTestKit.Backend.class)
 @Lacks({FEED_DELAY, SNAPSHOTS})
 class KafkaConformanceTest extends SyncTestKit {
 
@@ -38,7 +39,7 @@ class KafkaConformanceTest extends SyncTestKit {
 
     @Nested
     @SampledTest
-    class Service extends SyncTestKit.Service {}
+    class Service extends CoreTestKit.Service {}
 
     @Nested
     @FullBuildTest

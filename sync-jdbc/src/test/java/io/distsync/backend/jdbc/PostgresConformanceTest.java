@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import io.distsync.testkit.CoreTestKit;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Nested;
  * The system property {@code sync.test.postgres.bundled-kit} selects the bundled server for this class alone.
  */
 @ServerTest
-@WithoutSuites(SyncTestKit.Backend.class)
+@WithoutSuites(CoreTestKit.Backend.class)
 class PostgresConformanceTest extends PostgresKit {
 
     @Override
@@ -24,7 +25,7 @@ class PostgresConformanceTest extends PostgresKit {
 
     @Nested
     @SampledTest
-    class Service extends SyncTestKit.Service {}
+    class Service extends CoreTestKit.Service {}
 
     @Nested
     @FullBuildTest

@@ -5,6 +5,7 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.SHARED_CACHE_LEV
 
 import io.distsync.ServiceFixture;
 import io.distsync.backend.BackendFixture;
+import io.distsync.testkit.CoreTestKit;
 import io.distsync.testkit.SyncTestKit;
 import io.distsync.testsupport.prerequisite.Lacks;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs the test kit on one member. {@link OneMemberBackendConformanceTest} runs the suite that needs a manual clock. */
 @ServerTest
 @FullBuildTest
-@WithoutSuites(SyncTestKit.Backend.class)
+@WithoutSuites(CoreTestKit.Backend.class)
 @Lacks({LOSE_TOPIC, SHARED_CACHE_LEVEL})
 class OneMemberServiceConformanceTest extends SyncTestKit {
 

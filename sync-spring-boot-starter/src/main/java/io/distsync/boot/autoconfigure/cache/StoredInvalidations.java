@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.backend.Payload;
 import io.distsync.internal.recipe.cache.DeferrableCache;
-import io.distsync.internal.service.TopicCacheStore;
+import io.distsync.internal.recipe.cache.TopicCacheStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

@@ -1,6 +1,7 @@
-package io.distsync.internal.service;
+package io.distsync.internal.recipe.cache;
 
 import io.distsync.MapListener;
+import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.CacheStore;
 import io.distsync.backend.CacheStore.Address;
@@ -14,9 +15,10 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Scope;
 import io.distsync.backend.Subscription;
+import io.distsync.backend.SyncBackend;
 import io.distsync.error.BackendUnavailableException;
-import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.concurrent.Randomness;
+import io.distsync.internal.service.RecipeMap;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -48,15 +50,21 @@ public final class TopicCacheStore implements CacheStore, InvalidationMessages {
     private static final String NO_SENDER = "-";
 
     private final String sender = Randomness.uuid().toString();
-    private final TopicRuntime<String> topic;
+    private final SyncBackend backend;
+    private final RecipeMap<String> topic;
     private final LoadTokens tokens;
     private volatile Subscription subscription = () -> {};
     private volatile boolean reachable;
 
-    /** Creates a store on the runtime of {@link #TOPIC}. */
-    public TopicCacheStore(TopicRuntime<String> topic) {
-        this.topic = topic;
-        tokens = new LoadTokens(topic.context().time());
+    private TopicCacheStore(SyncService service) {
+        backend = service.backend();
+        topic = RecipeMap.of(service.map(TOPIC));
+        tokens = new LoadTokens(topic.time());
+    }
+
+    /** Opens the store of the service's backend, or else one of this class. The caller closes it. */
+    public static CacheStore unlessBackendHasOne(SyncService service) {
+        return service.backend().openCacheStore().orElseGet(() -> new TopicCacheStore(service));
     }
 
     @Override
@@ -71,8 +79,7 @@ public final class TopicCacheStore implements CacheStore, InvalidationMessages {
 
     @Override
     public void start(Listener listener) {
-        subscription =
-                topic.context().backend().follow(TOPIC.name(), Version.ABSENT, Scope.entries(), new Feed(listener));
+        subscription = backend.follow(TOPIC.name(), Version.ABSENT, Scope.entries(), new Feed(listener));
     }
 
     @Override
@@ -112,7 +119,7 @@ public final class TopicCacheStore implements CacheStore, InvalidationMessages {
         }
         String message = message(sender, cache, keys.stream().map(Address::id).toList(), settlingTime);
         try {
-            return topic.calls().putAsync("", message, LeaseChoice.NONE).thenApply(sent -> new Reply(position, true));
+            return topic.putAsync("", message).thenApply(sent -> new Reply(position, true));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -139,7 +146,7 @@ public final class TopicCacheStore implements CacheStore, InvalidationMessages {
 
     @Override
     public CompletionStage<Void> catchUp() {
-        return topic.context().backend().catchUp(TOPIC.name());
+        return backend.catchUp(TOPIC.name());
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.distsync.internal.service;
+package io.distsync.internal.recipe.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;

@@ -1,4 +1,4 @@
-package io.distsync.internal.service;
+package io.distsync.internal.recipe.cache;
 
 import io.distsync.backend.Payload;
 import java.time.Duration;
