@@ -271,6 +271,7 @@ abstract class FeedConformance {
         try (DistributedSync<Counter> handleTwo = two.sync(topic)) {
             Recorder<Counter> listener = new Recorder<>();
             handleTwo.onChange(Delivery.EVERY, listener);
+            awaitCurrent(handleOne);
             Versioned<Counter> first = one.send(topic, Counter.of(1));
             eventually().untilAsserted(() -> assertThat(handleTwo.versioned()).isEqualTo(first));
             one.close();
