@@ -23,6 +23,11 @@
       </dependency>
       <dependency>
         <groupId>io.distsync</groupId>
+        <artifactId>sync-recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.distsync</groupId>
         <artifactId>sync-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>

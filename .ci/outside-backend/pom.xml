@@ -18,6 +18,12 @@
       <artifactId>sync-core</artifactId>
       <version>${distsync.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.distsync</groupId>
+      <artifactId>sync-test-kit</artifactId>
+      <version>${distsync.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <repositories>
@@ -35,56 +41,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>kit</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.distsync</groupId>
-          <artifactId>sync-test-kit</artifactId>
-          <version>${distsync.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
-      <id>tests-jar</id>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>io.distsync</groupId>
-            <artifactId>distsync-parent</artifactId>
-            <version>${distsync.version}</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
-      <dependencies>
-        <dependency>
-          <groupId>io.distsync</groupId>
-          <artifactId>sync-core</artifactId>
-          <version>${distsync.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.junit.jupiter</groupId>
-          <artifactId>junit-jupiter</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.assertj</groupId>
-          <artifactId>assertj-core</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.awaitility</groupId>
-          <artifactId>awaitility</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

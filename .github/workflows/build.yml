@@ -144,5 +144,5 @@ jobs:
         with:
           name: simulation-reports
           path: |
-            sync-core/target/surefire-reports
-            sync-core/target/simulation
+            sync-recipes/target/surefire-reports
+            sync-recipes/target/simulation

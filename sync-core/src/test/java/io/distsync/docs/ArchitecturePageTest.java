@@ -55,7 +55,9 @@ class ArchitecturePageTest {
                 .collect(Collectors.toSet());
         assertThat(packages).containsAll(named);
         assertThat(named)
-                .containsAll(names(Repository.files("sync-core/src/main/java/io/distsync", "package-info.java").stream()
+                .containsAll(names(Stream.of("sync-core", "sync-recipes")
+                                .flatMap(module ->
+                                        Repository.files(module + "/src/main/java", "package-info.java").stream())
                                 .map(Path::getParent)
                                 .toList())
                         .stream()
@@ -66,7 +68,7 @@ class ArchitecturePageTest {
     private static Set<String> types() {
         return Stream.concat(
                         Repository.publishedSources().stream(),
-                        Stream.of("sync-core", "sync-jdbc", "sync-raft", "sync-spring-boot-starter")
+                        Stream.of("sync-recipes", "sync-jdbc", "sync-raft", "sync-spring-boot-starter")
                                 .flatMap(module ->
                                         Repository.files(module + "/src/test/java", "ArchitectureTest.java").stream()))
                 .map(source -> source.getFileName().toString().replace(".java", ""))

@@ -44,7 +44,8 @@ record Jvm(Process process, Path log) implements AutoCloseable {
         List<String> entries = new ArrayList<>(List.of(CLASS_PATH.split(File.pathSeparator, -1)));
         // The released core would load the services of the current starter.
         entries.removeIf(entry -> entry.contains("sync-spring-boot-starter"));
-        for (String module : List.of("sync-core", "sync-raft", "sync-jdbc")) {
+        entries.removeIf(entry -> entry.contains("sync-recipes") && !ReleasedJars.isListed("sync-recipes", release));
+        for (String module : List.of("sync-core", "sync-recipes", "sync-raft", "sync-jdbc")) {
             if (ReleasedJars.isListed(module, release)) {
                 Path jar = ReleasedJars.jar(module, release);
                 entries.replaceAll(entry -> entry.contains(module) ? jar.toString() : entry);

@@ -32,7 +32,7 @@ public final class StartupCost {
     private static final String ACTUATOR = "spring-boot-(actuator.*|health|micrometer-(metrics|observation))"
             + "|micrometer-(core|jakarta9)|HdrHistogram";
 
-    private static final String STARTER = "sync-core|sync-spring-boot-starter";
+    private static final String STARTER = "sync-core|sync-recipes|sync-spring-boot-starter";
 
     private final Path directory;
 

@@ -20,6 +20,7 @@ public record Release(String name) {
     /** A module whose jar belongs to a release. */
     public enum Library {
         CORE("sync-core", "io.distsync.SyncService"),
+        RECIPES("sync-recipes", "io.distsync.lock.SyncLocks"),
         RAFT("sync-raft", "io.distsync.backend.raft.RaftSyncBackend"),
         JDBC("sync-jdbc", "io.distsync.backend.jdbc.JdbcSyncBackend"),
         STARTER("sync-spring-boot-starter", "io.distsync.boot.SyncListener");
@@ -80,7 +81,7 @@ public record Release(String name) {
 
     /**
      * Returns the class path of this process with the current build replaced by this release. A published release runs
-     * without the current starter, whose services its core would load.
+     * without the current starter, whose services its core would load. Up to 0.7.0, the core contains the recipes.
      */
     public String classPath() {
         List<Path> omitted = new ArrayList<>();

@@ -173,7 +173,10 @@ class JdbcTransactionsTest extends JoinedFinishContract {
                     + connection.unwrap(PGConnection.class).getBackendPID();
             BackendTransaction transaction = strict.join(connection);
             transaction.lock(List.of(stock.name()));
-            eventually().until(() -> "0".equals(server.query(database, sessions)));
+            eventually()
+                    .pollDelay(Duration.ofMillis(
+                            100)) // The server's idle time starts before this thread has read the reply.
+                    .until(() -> "0".equals(server.query(database, sessions)));
             connection.abort(Runnable::run); // The server's last message is never read.
 
             assertThatThrownBy(() -> transaction.lock(List.of(stock.name())))

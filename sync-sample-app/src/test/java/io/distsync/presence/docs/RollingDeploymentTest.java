@@ -97,11 +97,14 @@ class RollingDeploymentTest {
 
     private static Process startReleased(PresenceCluster cluster, int port, Path directory) throws IOException {
         List<String> classPath = new ArrayList<>(List.of(PresenceCluster.CLASS_PATH.split(File.pathSeparator, -1)));
-        for (String module : List.of("sync-core", "sync-raft", "sync-jdbc", "sync-spring-boot-starter")) {
+        for (String module :
+                List.of("sync-core", "sync-recipes", "sync-raft", "sync-jdbc", "sync-spring-boot-starter")) {
             assertThat(classPath.removeIf(entry -> entry.contains(module)))
                     .as(module)
                     .isTrue();
-            classPath.add(ReleasedJars.jar(module, ReleasedJars.previous()).toString());
+            if (ReleasedJars.isListed(module, ReleasedJars.previous())) {
+                classPath.add(ReleasedJars.jar(module, ReleasedJars.previous()).toString());
+            }
         }
         return cluster.startProcess(
                 String.join(File.pathSeparator, classPath), port, directory, PresenceCluster.SHARED_SESSIONS);

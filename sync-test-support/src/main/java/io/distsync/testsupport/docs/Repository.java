@@ -73,7 +73,7 @@ public final class Repository {
         try (Stream<Path> modules = Files.list(root())) {
             return Stream.concat(
                             modules.map(module -> module.resolve("src/test/java")),
-                            Stream.of(root().resolve("sync-test-kit/src/main/java")))
+                            Stream.of(root().resolve("sync-test-kit/src")))
                     .filter(Files::isDirectory)
                     .flatMap(sources -> files(sources.toString(), ".java").stream())
                     .toList();

@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.cache;
 
-import io.distsync.SyncService;
+import io.distsync.cache.SyncCaches;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -20,7 +20,7 @@ final class IsolatedClassPath extends URLClassLoader {
 
     /** The starter and its other required dependencies. */
     static final String STARTER =
-            "(sync-(core|spring-boot-starter)|jackson-(annotations|(core|databind)-3)|slf4j-api).*";
+            "(sync-(core|recipes|spring-boot-starter)|jackson-(annotations|(core|databind)-3)|slf4j-api).*";
 
     final Set<String> loaded = ConcurrentHashMap.newKeySet();
 
@@ -36,17 +36,17 @@ final class IsolatedClassPath extends URLClassLoader {
         }
     }
 
-    /** Returns the jar of the core, or its classes in a build that ends before the package phase. */
-    static Path core() throws URISyntaxException {
-        return Path.of(SyncService.class
+    /** Returns the jar of the recipes, or its classes in a build that ends before the package phase. */
+    static Path recipes() throws URISyntaxException {
+        return Path.of(SyncCaches.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
     }
 
-    static boolean isCorePackaged() throws URISyntaxException {
-        return Files.isRegularFile(core());
+    static boolean areRecipesPackaged() throws URISyntaxException {
+        return Files.isRegularFile(recipes());
     }
 
     /** Calls the public static method {@code run} of this loader's version of a class. */

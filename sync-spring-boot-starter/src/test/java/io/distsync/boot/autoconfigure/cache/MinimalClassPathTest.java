@@ -23,11 +23,11 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 class MinimalClassPathTest {
 
     private static final String CAFFEINE_METADATA =
-            "META-INF/native-image/io.distsync/sync-core-caffeine/reachability-metadata.json";
+            "META-INF/native-image/io.distsync/sync-recipes-caffeine/reachability-metadata.json";
 
     @BeforeEach
     void assumeJarExists() throws Exception {
-        Machine.assume(IsolatedClassPath.isCorePackaged(), "the jar of the core is not built");
+        Machine.assume(IsolatedClassPath.areRecipesPackaged(), "the jar of the recipes is not built");
     }
 
     @Test
@@ -51,15 +51,15 @@ class MinimalClassPathTest {
     }
 
     @Test
-    void publishedPomKeepsTheClientsAndLacksCaffeine() {
-        assertThat(Repository.root().resolve("sync-core/dependency-reduced-pom.xml"))
+    void publishedPomKeepsTheCoreAndLacksCaffeine() {
+        assertThat(Repository.root().resolve("sync-recipes/dependency-reduced-pom.xml"))
                 .content()
-                .contains("<artifactId>lettuce-core<", "<artifactId>kafka-clients<")
+                .contains("<artifactId>sync-core<")
                 .doesNotContain("<artifactId>caffeine<");
     }
 
     private static String readFromJar(String name) throws Exception {
-        try (FileSystem jar = FileSystems.newFileSystem(IsolatedClassPath.core())) {
+        try (FileSystem jar = FileSystems.newFileSystem(IsolatedClassPath.recipes())) {
             return Files.readString(jar.getPath(name));
         }
     }

@@ -220,7 +220,7 @@ class AnnotationAttributesTest extends ConfigApplications {
     @Test
     void everyTextualAttributeHasARow() throws Exception {
         List<Class<?>> annotations = new ArrayList<>(List.of(Scheduled.class));
-        for (String module : List.of("sync-core", "sync-spring-boot-starter", "sync-jdbc")) {
+        for (String module : List.of("sync-core", "sync-recipes", "sync-spring-boot-starter", "sync-jdbc")) {
             annotations.addAll(annotationsWithTexts(Path.of("..", module, "src/main/java")));
         }
 

@@ -34,7 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 @SlowTest
 class NativeImageMetadataTest {
 
-    private static final String METADATA = "sync-core/src/main/resources/META-INF/native-image";
+    private static final String METADATA = "/src/main/resources/META-INF/native-image";
 
     /** Matches calls that fail in a native image without metadata. */
     private static final Pattern REFLECTIVE = Pattern.compile(
@@ -295,9 +295,11 @@ class NativeImageMetadataTest {
     /** Joins the metadata files, except for those of Caffeine and of the owners of topics, which other tests check. */
     private static JsonNode metadata() {
         ObjectNode joined = JsonMapper.shared().createObjectNode();
-        for (Path file : Repository.files(METADATA, "reachability-metadata.json")) {
-            if (!file.endsWith("sync-core-caffeine/reachability-metadata.json")
-                    && !file.endsWith("sync-core-topic-owners/reachability-metadata.json")) {
+        for (Path file : Stream.of("sync-core", "sync-recipes")
+                .flatMap(module -> Repository.files(module + METADATA, "reachability-metadata.json").stream())
+                .toList()) {
+            if (!file.endsWith("sync-recipes-caffeine/reachability-metadata.json")
+                    && !file.endsWith("sync-recipes-topic-owners/reachability-metadata.json")) {
                 JsonNode metadata = JsonMapper.shared().readTree(file);
                 for (String section : List.of("reflection", "resources")) {
                     metadata.path(section).forEach(joined.withArrayProperty(section)::add);

@@ -66,7 +66,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the dependencies between packages, which all share one jar. */
+/** Enforces the dependencies between the packages of the core and of the recipes. */
 @AnalyzeClasses(
         packages = "io.distsync",
         importOptions = {ImportOption.DoNotIncludeTests.class, WithoutTestSupport.class})
@@ -411,8 +411,10 @@ class ArchitectureTest {
 
     @Test
     void onlyApiTypesShareASimpleName() {
-        String api = Repository.read("api/sync-core.txt") + Repository.read("api/sync-raft.txt");
-        Map<String, List<String>> typesBySimpleName = Stream.of("sync-core", "sync-raft")
+        String api = Repository.read("api/sync-core.txt")
+                + Repository.read("api/sync-recipes.txt")
+                + Repository.read("api/sync-raft.txt");
+        Map<String, List<String>> typesBySimpleName = Stream.of("sync-core", "sync-recipes", "sync-raft")
                 .flatMap(module -> topLevelTypes(module + "/src/main/java"))
                 .collect(Collectors.groupingBy(type -> type.substring(type.lastIndexOf('.') + 1)));
 
@@ -427,7 +429,7 @@ class ArchitectureTest {
     /** The event package is released API, so it cannot be divided. */
     @Test
     void packagesHaveAtMost64FilesAndTheEventPackageDoesNotGrow() {
-        Path events = Repository.root().resolve("sync-core/src/main/java/io/distsync/event");
+        Path events = Repository.root().resolve("sync-recipes/src/main/java/io/distsync/event");
         Map<Path, Long> sizes = Repository.publishedSources().stream()
                 .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
 

@@ -35,14 +35,14 @@ class TopicInventoryTest {
                 .map(call -> call.getOriginOwner().getName())
                 .distinct()
                 .toList();
-        String resources = "sync-core/src/main/resources/";
+        String resources = "sync-recipes/src/main/resources/";
 
         assertThat(Repository.read(resources + OwnerDeclarations.RESOURCE)
                         .lines()
                         .skip(1))
                 .containsExactlyInAnyOrderElementsOf(declaring);
         assertThat(Repository.read(resources
-                        + "META-INF/native-image/io.distsync/sync-core-topic-owners/reachability-metadata.json"))
+                        + "META-INF/native-image/io.distsync/sync-recipes-topic-owners/reachability-metadata.json"))
                 .contains(declaring);
     }
 

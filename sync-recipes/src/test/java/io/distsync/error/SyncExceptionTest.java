@@ -55,7 +55,8 @@ class SyncExceptionTest {
 
     @Test
     void manualListsEverySubclass() {
-        List<String> names = Stream.of("sync-core", "sync-raft", "sync-spring-boot-starter", "sync-jdbc")
+        List<String> names = Stream.of(
+                        "sync-core", "sync-recipes", "sync-raft", "sync-spring-boot-starter", "sync-jdbc")
                 .flatMap(module -> Repository.files(module + "/src/main/java", "Exception.java").stream())
                 .filter(file -> !file.toString().contains("internal"))
                 .filter(file -> Repository.read(file.toString())
