@@ -193,7 +193,7 @@ class NativeImageMetadataTest {
 
     @Test
     void everyResourceIsIncluded() throws Exception {
-        Path root = Path.of("src", "main", "resources");
+        Path root = Repository.root().resolve("sync-core/src/main/resources");
         List<String> globs = REGISTERED
                 .at("/resources")
                 .valueStream()
