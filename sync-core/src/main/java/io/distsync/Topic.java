@@ -197,6 +197,10 @@ public final class Topic<T> {
                         name, type, initial, conflated, functionsOnAnyThread, options.withRetention(retention), false);
     }
 
+    boolean hasInitial() {
+        return initial != null;
+    }
+
     /** Creates the initial value, or returns {@code null} if the topic declares none. */
     public @Nullable T initial() {
         if (initial == null) {

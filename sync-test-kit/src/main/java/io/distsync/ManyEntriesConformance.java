@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
+import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -147,6 +150,58 @@ abstract class ManyEntriesConformance {
                 }))
                 .isTrue();
         assertThat(map.asMap()).isEqualTo(Map.of(key(0), 200));
+    }
+
+    @Test
+    @DisplayName("S57: a filter of keys removes no entry that was written after its test")
+    void keyThatIsWrittenAfterItsTest() {
+        SyncMap<Integer> map = filled(2);
+        Set<String> active = new HashSet<>();
+
+        map.asMap().keySet().removeIf(key -> {
+            if (key.equals(key(1))) {
+                active.add(key(0));
+                nodes().rival(map.topic(), key(0), 99);
+            }
+            return !active.contains(key);
+        });
+
+        assertThat(map.asMap()).isEqualTo(Map.of(key(0), 99));
+    }
+
+    @Test
+    @DisplayName("S57: the result of a slow function is written before the next one runs")
+    void slowFunction() {
+        VirtualTime time = new VirtualTime();
+        SyncMap<Integer> map =
+                nodes().open(builder -> builder.time(time)).map(filled(3).topic());
+        List<Long> revisions = new ArrayList<>();
+
+        map.asMap().replaceAll((key, value) -> {
+            revisions.add(nodes().head(map.topic()).revision());
+            time.advance(Duration.ofMillis(100));
+            return value + 1;
+        });
+
+        assertThat(revisions).containsExactly(3L, 4L, 5L);
+    }
+
+    @Test
+    @DisplayName("S57: the caller receives the exception of a filter that has restored the interrupt flag")
+    void interruptedFilter() {
+        ConcurrentMap<String, Integer> map = filled(2).asMap();
+
+        assertThatThrownBy(() -> map.values().removeIf(value -> {
+                    if (value == 1) {
+                        Thread.currentThread().interrupt();
+                        throw new IllegalStateException("interrupted");
+                    }
+                    return true;
+                }))
+                .isInstanceOf(IllegalStateException.class);
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(map.values()).containsExactly(1);
     }
 
     @Test

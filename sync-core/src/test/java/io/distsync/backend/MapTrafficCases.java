@@ -51,6 +51,17 @@ public abstract class MapTrafficCases {
     }
 
     @Test
+    void removalOfManyKeysFromASmallMapReadsThatMap() {
+        ConcurrentMap<String, String> view = filled(3, "value").asMap();
+
+        assertCosts(
+                3,
+                3_000,
+                () -> assertThat(view.keySet().removeAll(table(50_000, "").keySet()))
+                        .isTrue());
+    }
+
+    @Test
     void removalOfAPrefixReadsOnlyItsKeys() {
         SyncMap<String> map = filled(200, LARGE);
 

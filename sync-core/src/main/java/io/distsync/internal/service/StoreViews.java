@@ -147,7 +147,7 @@ final class StoreViews<V> {
 
         private boolean removeWhere(Predicate<Entry> filter) {
             EntryCursor stored = map.storedEntries(hasValues());
-            return map.bulk().removeIf(stored, hasValues(), filter, key -> removeChanged(stored, key, filter));
+            return map.bulk().removeIf(stored, filter, key -> removeChanged(stored, key, filter));
         }
 
         /**
@@ -157,14 +157,14 @@ final class StoreViews<V> {
         final boolean removeChanged(EntryCursor stored, String key, Predicate<Entry> filter) {
             boolean filterWrites = false;
             for (int rereads = 1; ; rereads++) {
-                List<Entry> latest = map.storedEntries(List.of(key), true);
+                List<Entry> latest = map.storedEntries(List.of(key), hasValues());
                 long writes = stored.ownWrites();
                 if (latest.isEmpty() || !filter.test(latest.get(0))) {
                     return false;
                 }
                 Entry seen = latest.get(0);
                 filterWrites |= stored.ownWrites() != writes;
-                if (map.delete(key, stored.expectedVersion(seen))) {
+                if (map.delete(key, hasValues() ? stored.expectedVersion(seen) : null)) {
                     return true;
                 }
                 if (rereads == MAX_REREADS) {

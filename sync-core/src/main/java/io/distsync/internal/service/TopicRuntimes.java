@@ -1,8 +1,10 @@
 package io.distsync.internal.service;
 
+import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.internal.collection.NamedObjects;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 
 /**
  * The {@link TopicRuntime}s of a service, by topic name.
@@ -15,11 +17,15 @@ public final class TopicRuntimes {
 
     private TopicRuntimes() {}
 
-    public static NamedObjects<String, TopicRuntime<?>> create() {
+    /** @param hasInitial tests for a topic that must stay, because later uses of its name may omit the initial value */
+    public static NamedObjects<String, TopicRuntime<?>> create(Predicate<Topic<?>> hasInitial) {
         Semaphore ofApplication = NamedObjects.newPins();
         Semaphore ofRecipes = NamedObjects.newPins();
+        Semaphore unlimited = new Semaphore(Integer.MAX_VALUE);
         return new NamedObjects<>(runtime -> {
-            Semaphore pins = TopicOwner.of(runtime.topic().name()).isPresent() ? ofRecipes : ofApplication;
+            Semaphore pins = TopicOwner.of(runtime.topic().name()).isPresent()
+                    ? ofRecipes
+                    : hasInitial.test(runtime.topic()) ? unlimited : ofApplication;
             return runtime.topic().options().idleMillis() == Long.MAX_VALUE ? pins : null;
         });
     }

@@ -109,14 +109,24 @@ public final class BulkWrite<T> {
     /** Removes the entries, and returns how many of them existed. */
     public long removeAll(List<String> keys) {
         keys.forEach(client.localWrites()::onRemoval);
-        return write(() -> keys.forEach(key -> pieces.add(Mutation.delete(key))));
+        if (keys.size() <= Limits.MAX_MUTATIONS || keys.size() <= new TopicReads<>(client).count()) {
+            return write(() -> keys.forEach(key -> pieces.add(Mutation.delete(key))));
+        }
+        return removeKeys("", Set.copyOf(keys)::contains);
     }
 
     /** Removes the entries whose keys begin with the prefix, and returns their number. */
     public long removeByPrefix(String prefix) {
         client.localWrites().onRemovalOfAll(prefix);
-        return write(() -> new EntryPages(client, prefix, false)
-                .forEachRemaining(entry -> pieces.add(Mutation.delete(entry.key()))));
+        return removeKeys(prefix, any -> true);
+    }
+
+    private long removeKeys(String prefix, Predicate<String> filter) {
+        return write(() -> new EntryPages(client, prefix, false).forEachRemaining(entry -> {
+            if (filter.test(entry.key())) {
+                pieces.add(Mutation.delete(entry.key()));
+            }
+        }));
     }
 
     private long write(Runnable writes) {
@@ -144,15 +154,16 @@ public final class BulkWrite<T> {
     /**
      * Removes the entries of the cursor that pass the filter, and returns whether it has removed any.
      *
-     * @param hasValues whether the filter sees values, so that a removal must not hit a later one
      * @param retry tests and removes an entry that has changed since its test, and returns whether it has removed it
      */
-    public boolean removeIf(EntryCursor cursor, boolean hasValues, Predicate<Entry> filter, Predicate<String> retry) {
+    public boolean removeIf(EntryCursor cursor, Predicate<Entry> filter, Predicate<String> retry) {
         pass(cursor, REPEAT, retry, entry -> {
             if (filter.test(entry)) {
                 client.localWrites().onRemoval(entry.key());
-                Check check = hasValues ? Check.versionIs(entry.key(), cursor.expectedVersion(entry)) : null;
-                pieces.add(check, Mutation.delete(entry.key()), hasValues ? entry.payload() : null);
+                pieces.add(
+                        Check.versionIs(entry.key(), cursor.expectedVersion(entry)),
+                        Mutation.delete(entry.key()),
+                        entry.payload());
             }
         });
         return pieces.changes() > 0;
@@ -190,16 +201,35 @@ public final class BulkWrite<T> {
             try (deferred) {
                 while (cursor.hasNext()) {
                     visitor.accept(cursor.next());
+                    pieces.flushIfDue();
                     pieces.resolveConflicts(retry);
                 }
-            } finally {
-                pieces.flush();
+            } catch (Throwable e) {
+                flushDespite(e);
+                throw e;
             }
+            pieces.flush();
             pieces.resolveConflicts(retry);
         } catch (UndecodableStateException ofFunction) {
             throw ofFunction;
         } catch (NotAppliedException | OutcomeUnknownException e) {
             throw pieces.failureOfCall(e, remedy);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An exception cannot suppress itself.
+    private void flushDespite(Throwable failure) {
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            pieces.flush();
+        } catch (RuntimeException e) {
+            if (e != failure) {
+                failure.addSuppressed(e);
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ final class Pieces<T> {
 
     private record Step(@Nullable Check check, Mutation mutation) {}
 
+    /** A slow function must not hold back a renewal, or let others change its entries. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final TopicClient<T> client;
     private final UpdatePipeline<T> pipeline;
     private final long maxBytes;
@@ -32,6 +36,7 @@ final class Pieces<T> {
     private List<Step> piece = new ArrayList<>();
     private long bytes;
     private long changes;
+    private long flushedAt;
     private @Nullable RuntimeException failure;
 
     Pieces(TopicClient<T> client, UpdatePipeline<T> pipeline) {
@@ -39,6 +44,7 @@ final class Pieces<T> {
         this.pipeline = pipeline;
         this.maxBytes =
                 Math.min(CommitSize.PIECE_BYTES, client.format().limits().maxPayloadBytes());
+        this.flushedAt = client.context().time().nanos();
     }
 
     void add(Mutation mutation) {
@@ -63,12 +69,19 @@ final class Pieces<T> {
         try {
             while (failure == null && !rest.isEmpty()) {
                 rest = commit(rest);
+                flushedAt = client.context().time().nanos();
             }
         } catch (RuntimeException e) {
             failure = e;
         }
         if (failure != null) {
             throw failure;
+        }
+    }
+
+    void flushIfDue() {
+        if (!piece.isEmpty() && client.context().time().nanos() - flushedAt > MAX_DELAY_NANOS) {
+            flush();
         }
     }
 

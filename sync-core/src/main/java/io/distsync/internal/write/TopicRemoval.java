@@ -15,6 +15,7 @@ import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -101,7 +102,10 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
 
     private CompletableFuture<?> readPage() {
         Selection first = Selection.first("", Limits.MAX_MUTATIONS);
-        return send(new ReadOperation<>(client(), () -> client().readKeys(first), Function.<Page>identity()))
+        Supplier<CompletionStage<Page>> read =
+                () -> client().readKeys(first) // Only a read expires the entries whose leases have ended.
+                        .thenCompose(keys -> keys.entries().isEmpty() ? client().read(first) : completedFuture(keys));
+        return send(new ReadOperation<>(client(), read, Function.<Page>identity()))
                 .thenCompose(this::onPage);
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.LeaseOptions;
@@ -95,5 +96,24 @@ class PostgresMapTrafficTest extends MapTrafficCases {
         link().reset();
         Together.run(CALLERS, work);
         return link().traffic();
+    }
+
+    @Test
+    void removalOfATopicExpiresItsUnsweptEntries() {
+        SyncMap<String> map = node.map(Topic.of("map", String.class));
+        map.put("a", "value", LeaseOptions.ttl(Duration.ofMillis(1)));
+        eventually().until(() -> map.asMap().isEmpty());
+
+        node.removeTopic(map.topic());
+
+        assertThat(node.backend()
+                        .admin()
+                        .orElseThrow()
+                        .describe("map")
+                        .toCompletableFuture()
+                        .join()
+                        .orElseThrow()
+                        .entries())
+                .isZero();
     }
 }

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +68,7 @@ class TopicRuntimesTest {
 
     @Test
     void namesOfCollectedRuntimesAreRemoved() {
-        NamedObjects<String, TopicRuntime<?>> runtimes = TopicRuntimes.create();
+        NamedObjects<String, TopicRuntime<?>> runtimes = TopicRuntimes.create(topic -> false);
         ServiceContext context = ServiceContext.create(
                 "names",
                 LocalSyncBackend.create(),
@@ -128,5 +129,21 @@ class TopicRuntimesTest {
         });
         var unusedToo = service.map(ROOM.withName("room:2"))
                 .follow(Scope.entries(), Version.ABSENT, changes -> mapDelivered.countDown());
+    }
+
+    @Test
+    void initialValueOutlivesAnyNumberOfOtherTopics() {
+        try (SyncService service = SyncService.local()) {
+            IntStream.range(0, 2_100).forEach(i -> service.map(Topic.of("other" + i, Long.class)));
+            service.map(Topic.of("late", Long.class).withInitial(() -> 100L));
+            eventually().until(() -> {
+                System.gc();
+                return service.findTopic("other2099").isEmpty();
+            });
+
+            assertThat(service.optimisticUpdate(Topic.of("late", Long.class), n -> n + 1)
+                            .value())
+                    .isEqualTo(101);
+        }
     }
 }
