@@ -36,8 +36,8 @@ import io.distsync.event.Expected;
 import io.distsync.event.WrongVersionException;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.context.FirstLoad;
-import io.distsync.internal.context.Holder;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScope;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.context.ReadFence;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.read.TopicViews;
@@ -184,8 +184,8 @@ class ArchitectureTest {
                             RawTopic.class,
                             OwnerDeclarations.class,
                             TopicPriority.class,
-                            Holder.class,
-                            Holders.class,
+                            GrantScope.class,
+                            GrantScopes.class,
                             ReadFence.class,
                             FirstLoad.class))))
             .because("a recipe is built on the API, and must not depend on how the engine works");

@@ -238,7 +238,7 @@ class VirtualThreadsTest {
             ChangeListener view = views.get(0);
             view.onReset(Version.ABSENT, Version.ABSENT);
             synchronized (view) {
-                ((FirstLoad.Holder) state).firstLoad().refuse(new RejectedException("too large"));
+                ((FirstLoad.Owner) state).firstLoad().refuse(new RejectedException("too large"));
             }
             Shedding.on(store).record(TOPIC.name(), TimeSource.system());
         }

@@ -3,7 +3,7 @@ package io.distsync.simulation;
 import io.distsync.ScheduledService;
 import io.distsync.SyncService;
 import io.distsync.backend.TopicOptions.Retention;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.context.ServiceContext;
 import io.distsync.internal.deployment.NodeState;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public final class SimulatedNode {
         process = new SimulatedProcess(world.time, world.random);
         link = new SimulatedLink(world, this, process);
         NodeState.of(link).memoryBudget().setLimit(world.sizes.budgetBytes());
-        NodeState.of(link).part(Holders.class, () -> new Holders(process.holderClock()));
+        NodeState.of(link).part(GrantScopes.class, () -> new GrantScopes(process.holderClock()));
         Retention retention = Retention.changes(world.sizes.retention());
         service = ScheduledService.create(
                 link,

@@ -2,7 +2,7 @@ package io.distsync.simulation;
 
 import static io.distsync.simulation.Timeline.NANOS_PER_MILLI;
 
-import io.distsync.internal.context.Holder;
+import io.distsync.internal.context.GrantScope;
 import io.distsync.time.Scheduler;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -77,11 +77,11 @@ public final class SimulatedProcess implements Scheduler {
     }
 
     /** Returns the clock for the waits of holders. It refers to this process weakly, because the state of a node must not reach its backend. */
-    Holder.Clock holderClock() {
+    GrantScope.Clock holderClock() {
         return new HolderClock(new WeakReference<>(this));
     }
 
-    private record HolderClock(WeakReference<SimulatedProcess> process) implements Holder.Clock {
+    private record HolderClock(WeakReference<SimulatedProcess> process) implements GrantScope.Clock {
         @Override
         public long nanos() {
             return Objects.requireNonNull(process.get()).time.nanos();

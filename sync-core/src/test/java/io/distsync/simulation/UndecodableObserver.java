@@ -74,7 +74,7 @@ final class UndecodableObserver extends Observer {
             }
             case HANDLE, LISTENER_OF_HANDLE -> {
                 DistributedSync<Value> handle = map.sync(key);
-                var unused = ((FirstLoad.Holder) handle)
+                var unused = ((FirstLoad.Owner) handle)
                         .firstLoad()
                         .whenLoaded(handle)
                         .thenAccept(this::watch);

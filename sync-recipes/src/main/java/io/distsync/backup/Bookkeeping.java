@@ -35,7 +35,7 @@ final class Bookkeeping {
     }
 
     /** Returns the topics with a renewable lease, which shows that a node runs or has just been killed. */
-    static List<String> heldTopics(StoreRequests store) {
+    static List<String> lockedTopics(StoreRequests store) {
         List<String> held = new ArrayList<>();
         store.forEachTopic("", topic -> {
             if (!topic.equals(RestoreMarker.TOPIC)

@@ -170,7 +170,9 @@ final class RestoreRun {
 
     private void awaitStoppedNodes(long fileBytes) {
         long endNanos = store.time().nanos() + HOLDER_WAIT.toNanos();
-        for (List<String> held = Bookkeeping.heldTopics(store); !held.isEmpty(); held = Bookkeeping.heldTopics(store)) {
+        for (List<String> held = Bookkeeping.lockedTopics(store);
+                !held.isEmpty();
+                held = Bookkeeping.lockedTopics(store)) {
             if (store.time().nanos() - endNanos >= 0
                     || RestoreMarker.read(store).state() != RestoreState.NONE) {
                 throw new RejectedException("a node still holds a lease in topic '" + held.get(0)

@@ -2,8 +2,8 @@ package io.distsync.cache;
 
 import io.distsync.backend.CacheStore;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.context.Holder;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScope;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.context.ReadFence;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -91,7 +91,7 @@ final class CacheContext {
         return Disagreements.of(runtime.service().backend());
     }
 
-    Holders holders() {
+    GrantScopes holders() {
         return runtime.holders();
     }
 
@@ -100,7 +100,7 @@ final class CacheContext {
      *
      * @param isHitWithoutFeed whether memory would answer although its feed is down
      */
-    boolean catchUp(Holder holder, BooleanSupplier isHitWithoutFeed) {
+    boolean catchUp(GrantScope holder, BooleanSupplier isHitWithoutFeed) {
         long readNanos = holder.nanos();
         return fence.tryPass(holder, readNanos)
                 && (!isHitWithoutFeed.getAsBoolean() || feedFence.tryPass(holder, readNanos));
@@ -111,7 +111,7 @@ final class CacheContext {
         CompletableFuture<Void> started = new CompletableFuture<>();
         CompletableFuture<Void> running = urgentDelivery.compareAndExchange(null, started);
         if (running == null) {
-            deliverUntil(nanos() + Holder.SHORT_WAIT.toNanos(), started);
+            deliverUntil(nanos() + GrantScope.SHORT_WAIT.toNanos(), started);
         }
         return running == null ? started : running;
     }
@@ -133,7 +133,7 @@ final class CacheContext {
         });
     }
 
-    boolean isConfirmedFor(Holder holder) {
+    boolean isConfirmedFor(GrantScope holder) {
         return fence.isOpenFor(holder) && feed.mode() == CacheMode.NORMAL;
     }
 

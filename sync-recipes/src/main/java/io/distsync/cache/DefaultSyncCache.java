@@ -10,8 +10,8 @@ import io.distsync.cache.Levels.Ticket;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.EventLoops;
-import io.distsync.internal.context.Holder;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScope;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.cache.CacheFormat;
 import io.distsync.internal.recipe.cache.DeferrableCache;
@@ -54,7 +54,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
     private final LoadRunner<V> loads;
     private final EntryTable<V> table;
     private final HitCounter memoryHits;
-    private final Holders holders;
+    private final GrantScopes holders;
     private final Set<CompletableFuture<Void>> writesInFlight = ConcurrentHashMap.newKeySet();
 
     DefaultSyncCache(
@@ -201,14 +201,14 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
 
     /** Precedes each blocking read of memory. */
     void confirmIfHolding(K key) {
-        Holder holder = holders.current();
+        GrantScope holder = holders.current();
         if (holder != null && !context.isConfirmedFor(holder)) {
             confirm(holder, key);
         }
     }
 
     /** Removes the entries that earlier holders have invalidated, or else the key, which may be one of them. */
-    private void confirm(Holder holder, K key) {
+    private void confirm(GrantScope holder, K key) {
         Objects.requireNonNull(key, "key");
         boolean isConfirmed = context.catchUp(holder, () -> {
             MemoryEntry<V> entry = table.fresh(key);

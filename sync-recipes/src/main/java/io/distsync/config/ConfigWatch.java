@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Binds each stored snapshot of some profiles, and publishes the valid results. */
-final class ConfigWatch<T> implements FirstLoad.Holder, LiveConfig<T>, MapListener<StoredDocument> {
+final class ConfigWatch<T> implements FirstLoad.Owner, LiveConfig<T>, MapListener<StoredDocument> {
 
     /*
      * Threads. The service's dispatcher calls the MapListener methods, and a callback thread retries a failed search of

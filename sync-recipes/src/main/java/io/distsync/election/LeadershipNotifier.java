@@ -1,7 +1,7 @@
 package io.distsync.election;
 
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.log.LogEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ final class LeadershipNotifier {
     }
 
     private void callElected(Term term) throws Exception {
-        Holders.Section reads = term.orderReads();
+        GrantScopes.Section reads = term.orderReads();
         try (reads) {
             listener.elected(term);
         }

@@ -1,6 +1,6 @@
 package io.distsync.election;
 
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.Fence;
@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A term of a local candidate. */
-final class Term implements LeaderTerm, Holders.Granted {
+final class Term implements LeaderTerm, GrantScopes.Granted {
 
     /* Threads. Any thread may use the term, and the candidate's mailbox ends it. */
 
     private final SyncElections elections;
     private final String election;
     private final String topicName;
-    private final Holders.Grant grant;
+    private final GrantScopes.Grant grant;
     private final LeasedEntry<StoredCandidate> entry;
 
     private final CompletableFuture<RevocationReason> ended = new CompletableFuture<>();
@@ -58,7 +58,7 @@ final class Term implements LeaderTerm, Holders.Granted {
     }
 
     @Override
-    public Holders.Section orderReads() {
+    public GrantScopes.Section orderReads() {
         return grant.enter(entry.ttl(), this::isValid);
     }
 

@@ -46,7 +46,7 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
     /** The effects whose outcome has not been counted yet, by the position of their event. */
     private final Map<Version, Effect> started = new HashMap<>();
 
-    private @Nullable Tenure<E> tenure;
+    private @Nullable WriterTerm<E> writerTerm;
     private Collection<List<StoredEvent>> following = List.of();
 
     /** @param outcome completes with the stage or at its time limit */
@@ -77,15 +77,15 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
     }
 
     /** Sets the live view of the events that follow the current one, each in a list of its own. */
-    void lookAheadIn(Collection<List<StoredEvent>> events, Tenure<E> owner) {
+    void lookAheadIn(Collection<List<StoredEvent>> events, WriterTerm<E> owner) {
         following = events;
-        tenure = owner;
+        writerTerm = owner;
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality")
     public void handle(RecordedEvent<E> event, FencingToken token) throws Exception {
-        Tenure<E> owner = Objects.requireNonNull(tenure);
+        WriterTerm<E> owner = Objects.requireNonNull(writerTerm);
         Effect known = started.get(event.position());
         if (known == null || known.outcome() == IGNORED) {
             // The retry of a parked event can meet a later event of its stream, and the successor of an erased event
@@ -121,7 +121,7 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
     }
 
     /** Starts each of the next events whose stream has no earlier event that is in flight or has failed. */
-    private void startFollowing(RecordedEvent<E> current, Tenure<E> owner) {
+    private void startFollowing(RecordedEvent<E> current, WriterTerm<E> owner) {
         Set<String> busy = new HashSet<>(Set.of(current.stream()));
         started.entrySet()
                 .removeIf(each ->
@@ -143,7 +143,7 @@ final class AwaitedAction<E> implements EventHandler.Action<E> {
         }
     }
 
-    private Effect start(StoredEvent event, Tenure<E> owner) {
+    private Effect start(StoredEvent event, WriterTerm<E> owner) {
         ProjectionDefinition<E> definition = owner.definition();
         List<RecordedEvent<E>> accepted;
         try {

@@ -13,7 +13,7 @@ final class Cleanup {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
-    private final Tenure<?> tenure;
+    private final WriterTerm<?> writerTerm;
     private @Nullable CompletableFuture<Void> deletion;
     private Future<?> backOff = CompletableFuture.completedFuture(null);
     private long generation;
@@ -21,8 +21,8 @@ final class Cleanup {
     private int failures;
     private @Nullable String problem;
 
-    Cleanup(Tenure<?> tenure) {
-        this.tenure = tenure;
+    Cleanup(WriterTerm<?> writerTerm) {
+        this.writerTerm = writerTerm;
     }
 
     /** Requests the deletion of all generations before the active one, and ends a back-off. */
@@ -41,7 +41,7 @@ final class Cleanup {
         if (deletion == null && due && backOff.isDone()) {
             CompletableFuture<Void> result = new CompletableFuture<>();
             long active = generation;
-            EventLog<?> events = tenure.definition().events();
+            EventLog<?> events = writerTerm.definition().events();
             events.threads().execute(() -> events.work().run(() -> delete(active, result)));
             deletion = result;
             due = false;
@@ -50,12 +50,12 @@ final class Cleanup {
 
     private void delete(long active, CompletableFuture<Void> result) {
         try {
-            tenure.definition().model().deleteBefore(tenure.token(), active, tenure::requireValid);
+            writerTerm.definition().model().deleteBefore(writerTerm.token(), active, writerTerm::requireValid);
             result.complete(null);
         } catch (Throwable e) {
             result.completeExceptionally(e);
         }
-        tenure.control().wake();
+        writerTerm.control().wake();
     }
 
     private void onResult(@Nullable Throwable failure) {
@@ -67,9 +67,9 @@ final class Cleanup {
         problem = "the deletion of the generations before " + generation + " failed with "
                 + failure.getClass().getName() + "; events are still applied";
         if (failures == 0) {
-            tenure.logRetry(problem, failure);
+            writerTerm.logRetry(problem, failure);
         }
-        backOff = tenure.control().wakeAfter(BACKOFF.delay(failures++));
+        backOff = writerTerm.control().wakeAfter(BACKOFF.delay(failures++));
         due = true;
     }
 

@@ -36,7 +36,7 @@ final class GenerationWriter<E> {
     private static final Logger log = LoggerFactory.getLogger(GenerationWriter.class);
 
     private final ProjectionDefinition<E> definition;
-    private final Tenure<E> tenure;
+    private final WriterTerm<E> writerTerm;
     private final FencingToken token;
     private final boolean needsAllEvents;
     private final boolean wasHalted;
@@ -60,11 +60,15 @@ final class GenerationWriter<E> {
      * @param store makes the progress durable before it returns
      */
     GenerationWriter(
-            Tenure<E> tenure, Progress reported, boolean needsAllEvents, List<Version> skips, Consumer<Progress> store)
+            WriterTerm<E> writerTerm,
+            Progress reported,
+            boolean needsAllEvents,
+            List<Version> skips,
+            Consumer<Progress> store)
             throws SQLException {
-        this.definition = tenure.definition();
-        this.tenure = tenure;
-        this.token = tenure.token();
+        this.definition = writerTerm.definition();
+        this.writerTerm = writerTerm;
+        this.token = writerTerm.token();
         this.needsAllEvents = needsAllEvents;
         this.wasHalted = reported.halted();
         this.skips = skips;
@@ -75,7 +79,7 @@ final class GenerationWriter<E> {
         this.reportedFailure = suspect == null ? null : suspect.position();
         this.awaited = SideEffects.awaitedIn(definition.model());
         if (awaited != null) {
-            awaited.lookAheadIn(batches, tenure);
+            awaited.lookAheadIn(batches, writerTerm);
         }
         long retried = checkpoint.retriedRevision();
         this.progress = reported.at(checkpoint.position())
@@ -263,9 +267,9 @@ final class GenerationWriter<E> {
         // The next attempt reads again, because events may be erased or redacted during the back-off.
         discardPage();
         if (!attempts.delay().isZero()) {
-            backOff = tenure.control().wakeAfter(attempts.delay());
+            backOff = writerTerm.control().wakeAfter(attempts.delay());
             if (attempts.failures() == 1) {
-                tenure.logRetry(progress.failingAt(failed).retryProblem(), failure);
+                writerTerm.logRetry(progress.failingAt(failed).retryProblem(), failure);
                 FailureCauses.report(definition, event, failure);
             }
         }
@@ -283,7 +287,7 @@ final class GenerationWriter<E> {
             apply(events, next);
             return null;
         } catch (Throwable failure) {
-            if (tenure.isEnding()) {
+            if (writerTerm.isEnding()) {
                 throw failure;
             }
             Checkpoint stored = definition.model().open(token, progress.generation());
@@ -327,7 +331,7 @@ final class GenerationWriter<E> {
                         definition.events().decode(events, definition.options().filter()),
                         checkpoint,
                         next,
-                        tenure::requireValid);
+                        writerTerm::requireValid);
         checkpoint = next;
         progress = progress.at(next.position());
     }

@@ -119,8 +119,8 @@ final class ProjectionRun<E> implements LeadershipListener {
         EventLog<E> events = definition.events();
         try {
             BooleanSupplier validity = () -> !stopped && !events.isClosed() && leads.getAsBoolean();
-            Tenure<E> tenure = new Tenure<>(definition, control, token, validity);
-            events.work().run(role == Role.OWNER ? new Projector<>(tenure) : new Upgrader<>(tenure));
+            WriterTerm<E> writerTerm = new WriterTerm<>(definition, control, token, validity);
+            events.work().run(role == Role.OWNER ? new Projector<>(writerTerm) : new Upgrader<>(writerTerm));
         } finally {
             returned.complete(null);
         }

@@ -31,7 +31,7 @@ final class Projector<E> implements Runnable {
     private final ReadModel<E> model;
     private final ProjectionControl control;
     private final FencingToken token;
-    private final Tenure<E> tenure;
+    private final WriterTerm<E> writerTerm;
     private final Cleanup cleanup;
     private final Rollback rollback;
     private final TimeSource time;
@@ -42,20 +42,20 @@ final class Projector<E> implements Runnable {
     private int unstoredSteps;
     private int retries;
 
-    Projector(Tenure<E> tenure) {
-        this.definition = tenure.definition();
+    Projector(WriterTerm<E> writerTerm) {
+        this.definition = writerTerm.definition();
         this.model = definition.model();
-        this.control = tenure.control();
-        this.token = tenure.token();
-        this.tenure = tenure;
-        this.cleanup = new Cleanup(tenure);
-        this.rollback = new Rollback(tenure);
+        this.control = writerTerm.control();
+        this.token = writerTerm.token();
+        this.writerTerm = writerTerm;
+        this.cleanup = new Cleanup(writerTerm);
+        this.rollback = new Rollback(writerTerm);
         this.time = definition.events().topic().time();
     }
 
     @Override
     public void run() {
-        while (tenure.isValid()) {
+        while (writerTerm.isValid()) {
             try (Inbox inbox = definition.events().watch().open(null, control::wake)) {
                 runUntilCommand(inbox);
             } catch (Throwable e) { // Even after an Error, this node holds the term and must report the problem.
@@ -82,7 +82,7 @@ final class Projector<E> implements Runnable {
             active.retryParked();
             store(report.with(active.progress()).withParkedRetries(commands.parkedRetries()));
         }
-        while (tenure.isValid() && !control.takeCommandsChanged()) {
+        while (writerTerm.isValid() && !control.takeCommandsChanged()) {
             verifyIfDue(active, inbox);
             boolean hasMore = !commands.stopped() && active.step();
             if (!commands.stopped() && rebuild != null) {
@@ -107,7 +107,7 @@ final class Projector<E> implements Runnable {
                 control.awaitWakeUp(report.equals(storedReport) ? POLL_INTERVAL : REPORT_INTERVAL);
             }
         }
-        if (!tenure.isValid() && active.passStartedEvents()) {
+        if (!writerTerm.isValid() && active.passStartedEvents()) {
             report = reportOf(active, rebuild);
         }
         if (definition.isHandler() && !report.equals(storedReport)) {
@@ -163,7 +163,7 @@ final class Projector<E> implements Runnable {
             return true;
         }
         storedReport = null; // The switch replaces the report, so an outage must not store this copy.
-        if (!new Upgrader<>(tenure).settle(record, active)) {
+        if (!new Upgrader<>(writerTerm).settle(record, active)) {
             control.show(null);
             return false;
         }
@@ -201,7 +201,7 @@ final class Projector<E> implements Runnable {
                 && (isRebuild
                         || !(definition.isHandler() || definition.options().acceptsLoss()));
         return new GenerationWriter<>(
-                tenure,
+                writerTerm,
                 reported,
                 needsAllEvents,
                 commands.skips(),
@@ -211,7 +211,7 @@ final class Projector<E> implements Runnable {
     private void finishRebuild(Progress rebuilt) throws SQLException {
         model.activate(token, rebuilt.generation());
         store(report.withOutage(null).withGenerations(rebuilt, null));
-        tenure.logActivation(rebuilt.generation());
+        writerTerm.logActivation(rebuilt.generation());
     }
 
     private void publish(Report next) {
@@ -238,19 +238,19 @@ final class Projector<E> implements Runnable {
     }
 
     private void onOutage(Throwable failure) {
-        if (!tenure.isValid()) {
+        if (!writerTerm.isValid()) {
             if (definition.isHandler() && !report.equals(storedReport)) {
                 tryStore(report);
             }
             return;
         }
         if (retries == 0) {
-            tenure.reportOutage("its store or its read model has failed", failure);
+            writerTerm.reportOutage("its store or its read model has failed", failure);
         }
         Report retrying = report.withOutage(ReadModel.problemOf(failure));
         control.show(retrying);
         tryStore(retrying);
-        tenure.backOff(retries++);
+        writerTerm.backOff(retries++);
     }
 
     private void tryStore(Report next) {

@@ -21,9 +21,9 @@ final class Rollback {
     private final ProjectionControl control;
     private @Nullable Future<?> grace;
 
-    Rollback(Tenure<?> tenure) {
-        this.definition = tenure.definition();
-        this.control = tenure.control();
+    Rollback(WriterTerm<?> writerTerm) {
+        this.definition = writerTerm.definition();
+        this.control = writerTerm.control();
     }
 
     /** Returns whether the commands have changed. */

@@ -30,7 +30,7 @@ final class Upgrader<E> implements Runnable {
 
     private static final Logger log = LoggerFactory.getLogger(Upgrader.class);
 
-    private final Tenure<E> tenure;
+    private final WriterTerm<E> writerTerm;
     private final ProjectionControl control;
     private final ReadModel<E> model;
     private final int version;
@@ -40,24 +40,24 @@ final class Upgrader<E> implements Runnable {
     private long storedAtNanos;
     private int retries;
 
-    Upgrader(Tenure<E> tenure) {
-        this.tenure = tenure;
-        this.control = tenure.control();
-        this.model = tenure.definition().model();
-        this.version = tenure.definition().version();
-        this.time = tenure.definition().events().topic().time();
+    Upgrader(WriterTerm<E> writerTerm) {
+        this.writerTerm = writerTerm;
+        this.control = writerTerm.control();
+        this.model = writerTerm.definition().model();
+        this.version = writerTerm.definition().version();
+        this.time = writerTerm.definition().events().topic().time();
     }
 
     /** Runs the first phase. */
     @Override
     public void run() {
-        var unused = tenure.definition().events().work().readiness().thenRun(control::wake);
-        while (tenure.isValid()) {
+        var unused = writerTerm.definition().events().work().readiness().thenRun(control::wake);
+        while (writerTerm.isValid()) {
             try {
                 control.takeCommandsChanged();
                 control.show(null);
                 build();
-                while (tenure.isValid() && !control.hasChangedCommands()) {
+                while (writerTerm.isValid() && !control.hasChangedCommands()) {
                     control.awaitWakeUp(Projector.POLL_INTERVAL);
                 }
             } catch (Throwable e) { // Even after an Error, this node holds the term and must report the problem.
@@ -70,7 +70,8 @@ final class Upgrader<E> implements Runnable {
         boolean started = control.current().report().active().generation() > 0;
         long active = model.activeGeneration();
         requireSameModel(started && active == 0);
-        int serving = active == 0 ? version : model.open(tenure.token(), active).version();
+        int serving =
+                active == 0 ? version : model.open(writerTerm.token(), active).version();
         // Only the owner lowers the version, because another node may have completed the upgrade since this read.
         ProjectionRecord record = control.update(stored ->
                 stored.withServing(Math.max(serving, stored.serving())).claimUpgrade(version, active));
@@ -107,15 +108,15 @@ final class Upgrader<E> implements Runnable {
      * @return whether the caller can continue with the given record and generation. Otherwise it reads them again
      */
     boolean settle(ProjectionRecord record, long active) throws SQLException {
-        int serving = model.open(tenure.token(), active).version();
+        int serving = model.open(writerTerm.token(), active).version();
         Upgrade upgrade = record.upgrade();
         if (upgrade != null && upgrade.generation() == active) {
-            control.updateAsOwner(tenure.token().version(), stored -> stored.afterUpgrade(active));
-            tenure.logActivation(active);
+            control.updateAsOwner(writerTerm.token().version(), stored -> stored.afterUpgrade(active));
+            writerTerm.logActivation(active);
             return false;
         }
         if (serving != record.serving()) {
-            control.updateAsOwner(tenure.token().version(), stored -> stored.withServing(serving));
+            control.updateAsOwner(writerTerm.token().version(), stored -> stored.withServing(serving));
         }
         if (serving >= version) {
             return true;
@@ -134,8 +135,9 @@ final class Upgrader<E> implements Runnable {
     /** The report receives the parked events first, because a higher version may replace the upgrade at any time. */
     private void promote(Progress built) throws SQLException {
         control.updateAsOwner(
-                tenure.token().version(), stored -> stored.with(stored.report().with(built)));
-        model.promote(tenure.token(), built.generation());
+                writerTerm.token().version(),
+                stored -> stored.with(stored.report().with(built)));
+        model.promote(writerTerm.token(), built.generation());
     }
 
     /** Returns false if the commands change or the term ends. A ready upgrade also gives up instead of waiting. */
@@ -145,7 +147,7 @@ final class Upgrader<E> implements Runnable {
         Report claimed = upgrade.report().withOutage(null);
         report = claimed;
         storedReport = upgrade.report();
-        Tenure<E> staging = tenure.forUpgrade(FencingToken.of(claimed.token()));
+        WriterTerm<E> staging = writerTerm.forUpgrade(FencingToken.of(claimed.token()));
         staging.definition().model().takeOver(staging.token());
         GenerationWriter<E> writer = new GenerationWriter<>(
                 staging,
@@ -153,7 +155,7 @@ final class Upgrader<E> implements Runnable {
                 !upgrade.acceptsLoss(),
                 commands.skips(),
                 progress -> store(claimed.with(progress)));
-        while (tenure.isValid() && !control.hasChangedCommands()) {
+        while (writerTerm.isValid() && !control.hasChangedCommands()) {
             boolean hasMore = !commands.stopped() && writer.step();
             retries = 0;
             Report next = writer.retrying().map(claimed::withRetry).orElse(claimed.with(writer.progress()));
@@ -189,18 +191,18 @@ final class Upgrader<E> implements Runnable {
         control.update(stored -> {
             Upgrade upgrade = stored.upgrade();
             if (upgrade == null || !upgrade.report().token().equals(own.token())) {
-                throw new NotAppliedException("the upgrade of " + tenure.definition() + " has a newer writer");
+                throw new NotAppliedException("the upgrade of " + writerTerm.definition() + " has a newer writer");
             }
             return stored.withUpgrade(change);
         });
     }
 
     private void onOutage(Throwable failure) {
-        if (!tenure.isValid()) {
+        if (!writerTerm.isValid()) {
             return;
         }
         if (retries == 0) {
-            tenure.reportOutage("its upgrade cannot continue", failure);
+            writerTerm.reportOutage("its upgrade cannot continue", failure);
         }
         try {
             if (report == null) {
@@ -209,8 +211,8 @@ final class Upgrader<E> implements Runnable {
                 store(report.withOutage(ReadModel.problemOf(failure)));
             }
         } catch (RuntimeException e) {
-            log.debug("Failed to report the outage of {}", tenure.definition(), e);
+            log.debug("Failed to report the outage of {}", writerTerm.definition(), e);
         }
-        tenure.backOff(retries++);
+        writerTerm.backOff(retries++);
     }
 }

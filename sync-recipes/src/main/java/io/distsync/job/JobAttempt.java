@@ -3,7 +3,7 @@ package io.distsync.job;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Backoff;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
@@ -168,7 +168,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
     }
 
     @Override
-    public Holders.Section orderReads() {
+    public GrantScopes.Section orderReads() {
         return context.runtime().newGrant().enter(lease.ttl(), this::isValid);
     }
 
@@ -177,7 +177,7 @@ final class JobAttempt implements JobRun, FinishableRun, RunState {
         boolean started = enter();
         Throwable failure = null;
         CurrentRun.set(this);
-        Holders.Section reads = orderReads();
+        GrantScopes.Section reads = orderReads();
         try {
             if (started) {
                 job.task().run(this);

@@ -1,7 +1,7 @@
 package io.distsync.shard;
 
 import io.distsync.CommitBuilder;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -48,7 +48,7 @@ final class LocalShard implements Shard {
     private final Host host;
     private final int index;
     private final Ownership ownership;
-    private final Holders.Grant grant;
+    private final GrantScopes.Grant grant;
     private final LeasedEntry<StoredGroupEntry> lease;
 
     private volatile boolean prepared;
@@ -238,7 +238,7 @@ final class LocalShard implements Shard {
         boolean nested = IN_SHARD_WORK.get();
         IN_SHARD_WORK.set(true);
         // The listener of a lost shard must be able to clean up without the store.
-        Holders.Section reads = isValid() ? grant.enter(lease.ttl(), this::isValid) : Holders.Section.NONE;
+        GrantScopes.Section reads = isValid() ? grant.enter(lease.ttl(), this::isValid) : GrantScopes.Section.NONE;
         try (reads) {
             task.run(this);
         } finally {

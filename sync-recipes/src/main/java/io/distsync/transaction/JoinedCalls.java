@@ -10,10 +10,10 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StagingArea;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.StaleTokenException;
-import io.distsync.internal.backend.feed.Findings;
-import io.distsync.internal.concurrent.HeldTopics;
-import io.distsync.internal.concurrent.HeldTopics.Lock;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.backend.feed.UnchangedEntries;
+import io.distsync.internal.concurrent.LockedTopics;
+import io.distsync.internal.concurrent.LockedTopics.Lock;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.text.TokenFormat;
@@ -62,9 +62,9 @@ final class JoinedCalls {
     }
 
     private final Thread owner = Thread.currentThread();
-    private final HeldTopics heldTopics;
-    private final HeldTopics.Holder locks;
-    private final Holders holders;
+    private final LockedTopics lockedTopics;
+    private final LockedTopics.Holder locks;
+    private final GrantScopes holders;
     private final BackendTransaction store;
     private final Map<String, ProvisionalCommits> commitsByTopic = new LinkedHashMap<>();
     private final Set<String> topicsInWrite = new HashSet<>();
@@ -72,15 +72,15 @@ final class JoinedCalls {
     private @Nullable StagingArea lastArea;
     private Phase phase = Phase.ACTIVE;
 
-    JoinedCalls(HeldTopics heldTopics, Holders holders, BackendTransaction store) {
+    JoinedCalls(LockedTopics lockedTopics, GrantScopes holders, BackendTransaction store) {
         this.holders = holders;
-        this.heldTopics = heldTopics;
-        this.locks = heldTopics.newHolder();
+        this.lockedTopics = lockedTopics;
+        this.locks = lockedTopics.newHolder();
         this.store = store;
     }
 
     boolean belongsToServiceOf(RecipeMap<?> map) {
-        return map.heldTopics() == heldTopics;
+        return map.lockedTopics() == lockedTopics;
     }
 
     /** Applies the function to a copy of the map that works inside the transaction. */
@@ -295,7 +295,7 @@ final class JoinedCalls {
             if (result instanceof CommitResult.Committed committed) {
                 commits.add(committed.outcomes(), Duration.ofNanos(map.time().nanos() - startedNanos));
             }
-            commits.add(Findings.of(commit, result, readPayloads::get));
+            commits.add(UnchangedEntries.of(commit, result, readPayloads::get));
             readPayloads.clear();
             return result;
         }

@@ -1,7 +1,7 @@
 package io.distsync.transaction;
 
 import io.distsync.backend.Change;
-import io.distsync.internal.backend.feed.Findings;
+import io.distsync.internal.backend.feed.UnchangedEntries;
 import io.distsync.internal.service.RecipeMap;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class ProvisionalCommits {
         }
     }
 
-    void add(Findings found) {
+    void add(UnchangedEntries found) {
         if (!found.isEmpty() && map.topic().options().logPayloads()) {
             retainThrough(found.head().link());
             items.add(new Item(found.head().link(), () -> map.acknowledge(found)));

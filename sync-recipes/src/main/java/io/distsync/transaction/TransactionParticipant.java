@@ -2,7 +2,7 @@ package io.distsync.transaction;
 
 import io.distsync.SyncService;
 import io.distsync.backend.BackendTransaction;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import java.util.Objects;
 
 /**
@@ -27,7 +27,7 @@ public final class TransactionParticipant implements AutoCloseable {
 
     private TransactionParticipant(SyncService service, BackendTransaction store) {
         this.calls = new JoinedCalls(
-                DefaultSyncTransaction.fences(service).heldTopics(), Holders.of(service.backend()), store);
+                DefaultSyncTransaction.fences(service).lockedTopics(), GrantScopes.of(service.backend()), store);
         this.transaction = new DefaultSyncTransaction(service, calls);
     }
 

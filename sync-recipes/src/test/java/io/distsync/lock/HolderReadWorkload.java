@@ -6,7 +6,7 @@ import io.distsync.SyncMap;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.error.NotAppliedException;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.simulation.SimulatedNode;
 import io.distsync.simulation.Simulation;
 import io.distsync.simulation.Situation;
@@ -97,7 +97,8 @@ public final class HolderReadWorkload implements Workload {
 
         private void read(LockGrant grant, boolean fromHandle) {
             Version expected = acknowledged;
-            Holders.Section outsideCallback = Holders.of(node.service.backend()).suspend();
+            GrantScopes.Section outsideCallback =
+                    GrantScopes.of(node.service.backend()).suspend();
             boolean wasBehind = expected.isNewerThan(version(fromHandle));
             long startMillis = world.now();
             Version found;

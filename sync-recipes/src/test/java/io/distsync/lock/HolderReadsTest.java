@@ -25,8 +25,8 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
-import io.distsync.internal.context.Holder;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScope;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.recipe.queue.QueueEntry;
 import io.distsync.time.VirtualTime;
@@ -98,8 +98,8 @@ class HolderReadsTest {
     void start() {
         NodeState.of(backend)
                 .part(
-                        Holders.class,
-                        () -> new Holders(new Holder.Clock() {
+                        GrantScopes.class,
+                        () -> new GrantScopes(new GrantScope.Clock() {
                             @Override
                             public long nanos() {
                                 return waitedNanos.get();
@@ -107,7 +107,7 @@ class HolderReadsTest {
 
                             @Override
                             public void await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-                                Holder.Clock.super.await(future, 1);
+                                GrantScope.Clock.super.await(future, 1);
                                 waitedNanos.addAndGet(nanos);
                             }
                         }));

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link StoreAdmin} of a {@link LocalSyncBackend}. Each topic is accessed under its monitor. */
-record LocalAdmin(LocalSyncBackend backend, TopicStores topics, Cuts cuts) implements StoreAdmin {
+record LocalAdmin(LocalSyncBackend backend, TopicStores topics, ConsistentSnapshots snapshots) implements StoreAdmin {
 
     @Override
     public CompletionStage<TopicListing> listTopics(TopicFilter filter, @Nullable String cursor, int limit) {
@@ -88,6 +88,6 @@ record LocalAdmin(LocalSyncBackend backend, TopicStores topics, Cuts cuts) imple
     @Override
     public Optional<StoreSnapshot> openSnapshot() {
         long now = backend.wallMillis();
-        return Optional.of(TopicStores.snapshotOf(cuts.take(), now));
+        return Optional.of(TopicStores.snapshotOf(snapshots.take(), now));
     }
 }

@@ -13,7 +13,7 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.support.TopicStore;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.backend.Transfers;
-import io.distsync.internal.concurrent.HeldTopics.Lock;
+import io.distsync.internal.concurrent.LockedTopics.Lock;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -50,7 +50,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
 
     private final BiConsumer<String, Consumer<TopicStore>> originals;
     private final TransactionLocks locks;
-    private final Cuts cuts;
+    private final ConsistentSnapshots snapshots;
     private final TimeSource time;
     private final List<Lock> held = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -58,10 +58,13 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
 
     /** @param originals runs an action under the monitor of a topic */
     LocalTransaction(
-            BiConsumer<String, Consumer<TopicStore>> originals, TransactionLocks locks, Cuts cuts, TimeSource time) {
+            BiConsumer<String, Consumer<TopicStore>> originals,
+            TransactionLocks locks,
+            ConsistentSnapshots snapshots,
+            TimeSource time) {
         this.originals = originals;
         this.locks = locks;
-        this.cuts = cuts;
+        this.snapshots = snapshots;
         this.time = time;
     }
 
@@ -167,7 +170,7 @@ public final class LocalTransaction implements BackendTransaction, AutoCloseable
     @Override
     public void afterCommit() {
         try {
-            cuts.together(() -> steps.forEach(step -> originals.accept(step.topic(), step::repeatOn)));
+            snapshots.together(() -> steps.forEach(step -> originals.accept(step.topic(), step::repeatOn)));
         } finally {
             close();
         }

@@ -4,7 +4,7 @@ import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
-import io.distsync.internal.concurrent.HeldTopics.Lock;
+import io.distsync.internal.concurrent.LockedTopics.Lock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;

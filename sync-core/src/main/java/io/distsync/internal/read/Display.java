@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The published contents and facts of a view, which its handles read. No read takes a lock. */
+/** The published contents and own writes of a view, which its handles read. No read takes a lock. */
 @SuppressWarnings("ReferenceEquality") // Each publication has a frame of its own.
 final class Display<T> {
 
@@ -25,7 +25,7 @@ final class Display<T> {
     record Frame<T>(
             Cell<T> state,
             Contents<T> contents,
-            Tree<Facts.Fact<T>> facts,
+            Tree<OwnWrites.OwnWrite<T>> ownWrites,
             Version position,
             @Nullable Pending<T> pending) {
 
@@ -33,8 +33,8 @@ final class Display<T> {
         Tree<Cell<T>> cells() {
             Tree<Cell<T>> cells =
                     contents.state().present() ? contents.entries().with(contents.state()) : contents.entries();
-            for (Facts.Fact<T> fact : facts.list("")) {
-                cells = fact.cell().present() ? cells.with(fact.cell()) : cells.without(fact.key());
+            for (OwnWrites.OwnWrite<T> ownWrite : ownWrites.list("")) {
+                cells = ownWrite.cell().present() ? cells.with(ownWrite.cell()) : cells.without(ownWrite.key());
             }
             for (String key : keysWithoutValue()) {
                 cells = cells.with(Cell.withoutValue(key, Version.ABSENT));
@@ -48,7 +48,7 @@ final class Display<T> {
         }
 
         boolean lacksValue(String key) {
-            return contents.undecodable().get(key) != null && contents.get(key) == null && facts.get(key) == null;
+            return contents.undecodable().get(key) != null && contents.get(key) == null && ownWrites.get(key) == null;
         }
 
         /** Fails for one of the {@link #keysWithoutValue}, which must not pass for absent. */
@@ -71,16 +71,16 @@ final class Display<T> {
         }
 
         boolean contains(String key) {
-            Facts.Fact<T> fact = facts.get(key);
-            return fact != null ? fact.cell().present() : contents.get(key) != null || lacksValue(key);
+            OwnWrites.OwnWrite<T> ownWrite = ownWrites.get(key);
+            return ownWrite != null ? ownWrite.cell().present() : contents.get(key) != null || lacksValue(key);
         }
 
         int size() {
             int size = contents.entries().size()
                     + (contents.state().present() ? 1 : 0)
                     + keysWithoutValue().size();
-            for (Facts.Fact<T> fact : facts.list("")) {
-                size += (fact.cell().present() ? 1 : 0) - (contents.get(fact.key()) == null ? 0 : 1);
+            for (OwnWrites.OwnWrite<T> ownWrite : ownWrites.list("")) {
+                size += (ownWrite.cell().present() ? 1 : 0) - (contents.get(ownWrite.key()) == null ? 0 : 1);
             }
             return size;
         }
@@ -134,15 +134,15 @@ final class Display<T> {
         boolean isFinal = found != null
                 && described != null
                 && described == frame
-                && described.facts().isEmpty();
+                && described.ownWrites().isEmpty();
         return isFinal ? found : find(key, described, found);
     }
 
     private @Nullable Cell<T> find(String key, @Nullable Frame<T> described, @Nullable Cell<T> found) {
         Frame<T> visible = frame();
-        Facts.Fact<T> fact = visible.facts().get(key);
-        if (fact != null) {
-            return fact.cell().present() ? fact.cell() : null;
+        OwnWrites.OwnWrite<T> ownWrite = visible.ownWrites().get(key);
+        if (ownWrite != null) {
+            return ownWrite.cell().present() ? ownWrite.cell() : null;
         }
         visible.requireValue(key);
         return described == visible && (found != null || !key.isEmpty())
@@ -151,15 +151,19 @@ final class Display<T> {
     }
 
     /** @param isOn the switch that shows the frames of several views together, or {@code null} to show this one at once */
-    void show(Contents<T> contents, Tree<Facts.Fact<T>> facts, Version position, @Nullable AtomicBoolean isOn) {
+    void show(
+            Contents<T> contents,
+            Tree<OwnWrites.OwnWrite<T>> ownWrites,
+            Version position,
+            @Nullable AtomicBoolean isOn) {
         Cell<T> state = contents.state();
-        Facts.Fact<T> fact = facts.isEmpty() ? null : facts.get(state.key());
+        OwnWrites.OwnWrite<T> ownWrite = ownWrites.isEmpty() ? null : ownWrites.get(state.key());
         // A write that has found no entry does not know the version of the removal.
-        if (fact != null && (state.present() || !fact.cell().version().isAbsent())) {
-            state = fact.cell();
+        if (ownWrite != null && (state.present() || !ownWrite.cell().version().isAbsent())) {
+            state = ownWrite.cell();
         }
         shownState = isOn == null && index == null ? state : null; // first, because a write trusts the frame
-        frame = new Frame<>(state, contents, facts, position, isOn == null ? null : new Pending<>(isOn, frame));
+        frame = new Frame<>(state, contents, ownWrites, position, isOn == null ? null : new Pending<>(isOn, frame));
     }
 
     void enableIndex() {

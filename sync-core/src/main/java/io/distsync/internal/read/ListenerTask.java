@@ -41,7 +41,7 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
     private long resets;
     private volatile boolean loaded;
 
-    ListenerTask(String name, View<T> view, Range range, StepMode stepMode, Keep keep) {
+    ListenerTask(String name, View<T> view, Range range, StepMode stepMode, RetainedPart keep) {
         super(view.context);
         this.cursor = new ViewCursor<>(view, range, stepMode, keep, this::wake);
         this.topic = view.format.givenName();

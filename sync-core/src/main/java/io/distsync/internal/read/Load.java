@@ -96,7 +96,7 @@ final class Load<T> {
             }
         }
         decoded.changes().forEach(change -> changed.put(change.key(), change.cell()));
-        afterHead = decoded.applyTo(afterHead, Keep.NOTHING);
+        afterHead = decoded.applyTo(afterHead, RetainedPart.NOTHING);
         position = decoded.end();
         unmetHeads.remove(position.link());
     }

@@ -53,13 +53,13 @@ final class LostResults<T> {
     }
 
     private void check() {
-        Map<SharedView<T>, List<Facts.Fact<T>>> overdue = new LinkedHashMap<>();
+        Map<SharedView<T>, List<OwnWrites.OwnWrite<T>>> overdue = new LinkedHashMap<>();
         synchronized (group) {
             stop();
             List<SharedView<T>> waiting =
                     views.get().filter(SharedView::awaitsOwnResults).toList();
             for (SharedView<T> view : waiting) {
-                List<Facts.Fact<T>> results = view.overdueResults();
+                List<OwnWrites.OwnWrite<T>> results = view.overdueResults();
                 view.endResults(results, view::hasReached); // The view of an entry does not move with the other keys.
                 if (results.stream().anyMatch(result -> !view.hasReached(result.position()))) {
                     overdue.put(view, results);
@@ -76,7 +76,7 @@ final class LostResults<T> {
     }
 
     /** The read has started after these results, so its head includes each that still exists. */
-    private void onReply(Map<SharedView<T>, List<Facts.Fact<T>>> overdue, @Nullable Page page) {
+    private void onReply(Map<SharedView<T>, List<OwnWrites.OwnWrite<T>>> overdue, @Nullable Page page) {
         synchronized (group) {
             isReading = false;
             if (page != null) {

@@ -35,7 +35,9 @@ final class MapListenerTask<V> extends ListenerTask<V> {
                 view,
                 listener instanceof MethodListener<V> method ? ChangeCalls.rangeOf(method.demand()) : view.range,
                 ChangeCalls.stepModeOf(ChangeCalls.demandOf(listener)),
-                !view.hasSnapshots() ? Keep.NOTHING : ChangeCalls.needsValues(listener) ? Keep.VALUES : Keep.VERSIONS);
+                !view.hasSnapshots()
+                        ? RetainedPart.NOTHING
+                        : ChangeCalls.needsValues(listener) ? RetainedPart.VALUES : RetainedPart.VERSIONS);
         MapListenerForm form = MapListenerForm.of(listener);
         this.listener = listener;
         this.calls = listener instanceof MapListener.WithPrevious<V> single ? new ChangeCalls<>(this, single) : null;

@@ -1,7 +1,7 @@
 package io.distsync.internal.read;
 
 import io.distsync.backend.Subscription;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,7 +32,7 @@ final class SharedHandle<V> {
 
     /** Opens a replica on the shared handle. Racing threads may each open a handle, which then closes with its own replicas. */
     DefaultMapReplica<V> newReplica(
-            Holders holders, Supplier<DefaultMapReplica<V>> open, Consumer<Subscription> onClose) {
+            GrantScopes holders, Supplier<DefaultMapReplica<V>> open, Consumer<Subscription> onClose) {
         Counted<V> known = current;
         Counted<V> used = known != null && known.retain() ? known : new Counted<>(open.get(), new AtomicLong(1));
         current = used;

@@ -20,7 +20,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
                 view,
                 view.stateRange,
                 delivery == Delivery.EVERY ? StepMode.STATES : StepMode.LATEST_STATE,
-                Keep.NOTHING);
+                RetainedPart.NOTHING);
         this.view = view;
         this.callbacks = callbacks;
     }

@@ -35,7 +35,8 @@ final class StatePublisher<T> extends SerialTask implements Flow.Subscription {
         super(handle.view.context);
         this.handle = handle;
         this.subscriber = Objects.requireNonNull(subscriber, "subscriber");
-        this.cursor = new ViewCursor<>(handle.view, handle.view.stateRange, StepMode.STATES, Keep.NOTHING, this::wake);
+        this.cursor = new ViewCursor<>(
+                handle.view, handle.view.stateRange, StepMode.STATES, RetainedPart.NOTHING, this::wake);
     }
 
     void start() {

@@ -83,7 +83,7 @@ sealed interface Step<T> {
             return changes.isEmpty() && failures.isEmpty();
         }
 
-        Contents<T> applyTo(Contents<T> before, Keep keep) {
+        Contents<T> applyTo(Contents<T> before, RetainedPart keep) {
             Contents<T> contents = before;
             for (int i = 0; i < changes.size(); i++) {
                 Cell<T> cell = changes.get(i).cell();

@@ -13,7 +13,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.codec.RoundTrips;
 import io.distsync.internal.concurrent.AdaptiveYield;
-import io.distsync.internal.concurrent.HeldTopics;
+import io.distsync.internal.concurrent.LockedTopics;
 import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.PropagatedHeaders;
 import io.distsync.internal.context.ServiceContext;
@@ -71,9 +71,11 @@ public final class RawTopic {
 
     /** Rejects a write to a stream that would wait for a transaction of the calling thread. */
     public void requireNotHeld(String stream) {
-        if (context.heldTopics().isUsed()) {
-            context.heldTopics().requireFree(HeldTopics.Lock.head(map.topic().name()));
-            context.heldTopics().requireFree(HeldTopics.Lock.stream(map.topic().name(), stream));
+        if (context.lockedTopics().isUsed()) {
+            context.lockedTopics()
+                    .requireFree(LockedTopics.Lock.head(map.topic().name()));
+            context.lockedTopics()
+                    .requireFree(LockedTopics.Lock.stream(map.topic().name(), stream));
         }
     }
 

@@ -3,7 +3,7 @@ package io.distsync.internal.write;
 import io.distsync.backend.Change;
 import io.distsync.backend.CommitResult.Committed;
 import io.distsync.internal.context.CachedEntry;
-import io.distsync.internal.context.Holder;
+import io.distsync.internal.context.GrantScope;
 import io.distsync.version.Version;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the function of a {@link Holder} start from an entry that is as new as its grant (L22). */
+/** Makes the function of a {@link GrantScope} start from an entry that is as new as its grant (L22). */
 final class HolderReads<T> {
 
     /*

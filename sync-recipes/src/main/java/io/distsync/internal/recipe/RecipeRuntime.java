@@ -1,7 +1,7 @@
 package io.distsync.internal.recipe;
 
 import io.distsync.SyncService;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.time.Scheduler;
@@ -40,7 +40,7 @@ public record RecipeRuntime(
         Scheduler scheduler,
         Callbacks callbacks,
         LeaseKeeper keeper,
-        Holders holders,
+        GrantScopes holders,
         Consumer<Duration> onSlowCallback)
         implements AutoCloseable {
 
@@ -52,7 +52,7 @@ public record RecipeRuntime(
     }
 
     /** Returns a grant whose sections read the writes of earlier holders. */
-    public Holders.Grant newGrant() {
+    public GrantScopes.Grant newGrant() {
         return holders.newGrant(service.timeout());
     }
 
@@ -156,7 +156,7 @@ public record RecipeRuntime(
                     timers,
                     callbacks,
                     new LeaseKeeper(time, timers),
-                    Holders.of(service.backend()),
+                    GrantScopes.of(service.backend()),
                     onSlowCallback);
         }
     }

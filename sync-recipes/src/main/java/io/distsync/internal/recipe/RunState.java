@@ -1,9 +1,9 @@
 package io.distsync.internal.recipe;
 
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 
 /** The state of a job's run that the code around its task needs, without a public method in that run. */
-public interface RunState extends Holders.Granted {
+public interface RunState extends GrantScopes.Granted {
 
     /** Returns whether the task has skipped the run. */
     boolean isSkipped();

@@ -22,7 +22,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
@@ -157,7 +157,7 @@ public final class StoreAccess {
         try {
             result = await(backend.commit(commit), OutcomeUnknownException::new);
         } finally {
-            Holders.of(backend).onUnshownWrite();
+            GrantScopes.of(backend).onUnshownWrite();
         }
         if (result instanceof CommitResult.TooOld) {
             throw NotAppliedException.transientFailure(

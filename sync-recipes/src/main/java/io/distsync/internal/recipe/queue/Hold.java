@@ -1,6 +1,6 @@
 package io.distsync.internal.recipe.queue;
 
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;
 import io.distsync.lease.Release;
@@ -24,7 +24,7 @@ final class Hold {
 
     private final LocalQueue queue;
     private final QueueEntry entry;
-    private final Holders.Grant reads;
+    private final GrantScopes.Grant reads;
     private final Instant since;
     private final long sinceNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -45,7 +45,7 @@ final class Hold {
 
     private volatile boolean isAsynchronous;
 
-    private Hold(LocalQueue queue, QueueEntry entry, Holders.Grant reads, boolean exclusive) {
+    private Hold(LocalQueue queue, QueueEntry entry, GrantScopes.Grant reads, boolean exclusive) {
         this.exclusive = exclusive;
         this.queue = queue;
         this.entry = entry;
@@ -57,7 +57,7 @@ final class Hold {
     static Hold start(
             LocalQueue queue,
             QueueEntry entry,
-            Holders.Grant reads,
+            GrantScopes.Grant reads,
             boolean exclusive,
             @Nullable Duration maximumHold) {
         Hold hold = new Hold(queue, entry, reads, exclusive);
@@ -113,7 +113,7 @@ final class Hold {
     }
 
     /** Makes the calling thread a holder until it closes the result. */
-    Holders.Section enterCallback() {
+    GrantScopes.Section enterCallback() {
         return queue.runtime().newGrant().enter(entry.leased().ttl(), this::isValid);
     }
 

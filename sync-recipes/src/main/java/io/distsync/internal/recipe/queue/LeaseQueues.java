@@ -7,7 +7,7 @@ import io.distsync.admin.Action;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.HelpingWaiter;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -188,7 +188,7 @@ public final class LeaseQueues implements AutoCloseable {
                         future.completeExceptionally(failure);
                         return;
                     }
-                    Holders.Section reads = result.map(Hold::enterCallback).orElse(Holders.Section.NONE);
+                    GrantScopes.Section reads = result.map(Hold::enterCallback).orElse(GrantScopes.Section.NONE);
                     try (reads) {
                         if (!future.complete(result.map(HoldHandle::new).map(grantFactory))) {
                             releaseUnwanted(result);

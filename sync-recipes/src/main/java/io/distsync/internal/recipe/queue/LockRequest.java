@@ -6,7 +6,7 @@ import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Timers;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.LossReason;
 import java.time.Duration;
@@ -226,7 +226,7 @@ public final class LockRequest {
     void acquire() {
         if (entry().leased().isValid()) {
             boolean inherits = Objects.requireNonNull(waiter).isExclusive();
-            Holders.Grant reads =
+            GrantScopes.Grant reads =
                     inherits ? entry().sharedGrant() : queue.runtime().newGrant();
             Hold granted = Hold.start(queue, entry(), reads, inherits, options.maximumHold());
             stopWaiting();

@@ -11,7 +11,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.internal.recipe.lease.LeasedEntry.Write;
 import io.distsync.lease.Release;
@@ -76,7 +76,7 @@ final class QueueCommitBatcher {
     private Version head = Version.ABSENT;
 
     /** Belongs to all entries since the last change from elsewhere, because no holder on another node can come between them. */
-    private Holders.Grant sharedGrant;
+    private GrantScopes.Grant sharedGrant;
 
     /** The commit in flight, if it has only one join. */
     private volatile @Nullable LoneJoin lone;

@@ -5,7 +5,7 @@ import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Subscription;
-import io.distsync.internal.context.Holders;
+import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.internal.recipe.lease.LeasedEntry.Write;
 import io.distsync.lease.Release;
@@ -53,7 +53,7 @@ public final class QueueEntry {
     private final CompletableFuture<Release> released = new CompletableFuture<>();
     private final Set<Successor> successors = new LinkedHashSet<>();
     private QueueCommitBatcher.@Nullable Join join;
-    private volatile Holders.@Nullable Grant sharedGrant;
+    private volatile GrantScopes.@Nullable Grant sharedGrant;
     private boolean handedOff;
     private boolean withdrawn;
     private boolean removed;
@@ -71,7 +71,7 @@ public final class QueueEntry {
     }
 
     /** Returns the grant that this entry shares with the local entries directly before it. */
-    Holders.Grant sharedGrant() {
+    GrantScopes.Grant sharedGrant() {
         return Objects.requireNonNull(sharedGrant);
     }
 
@@ -92,7 +92,7 @@ public final class QueueEntry {
     }
 
     /** Starts the renewals and makes the entry visible to local waiters. */
-    void onJoinApplied(Written<Contender> written, long sentNanos, Holders.Grant ofNeighbours) {
+    void onJoinApplied(Written<Contender> written, long sentNanos, GrantScopes.Grant ofNeighbours) {
         sharedGrant = ofNeighbours;
         put.applied(written, sentNanos);
         queue.add(this);

@@ -27,7 +27,7 @@ public record AwaitedLoad(String name, FirstLoad view, LoadProgress progress) {
         if (bean instanceof Source source) {
             return source.awaitedLoads();
         }
-        if (bean instanceof FirstLoad.Holder view) {
+        if (bean instanceof FirstLoad.Owner view) {
             return Stream.of(view.firstLoad())
                     .filter(load -> load.isAwaited() || load.isDone())
                     .map(AwaitedLoad::ofView);

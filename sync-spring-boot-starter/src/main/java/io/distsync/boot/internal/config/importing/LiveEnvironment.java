@@ -75,7 +75,7 @@ public final class LiveEnvironment implements StoreResetListener, AutoCloseable 
         this.binder = binder;
         this.initial = sources.installed();
         this.live = config.watch(initial, this::apply);
-        ((FirstLoad.Holder) live).firstLoad().delayReadinessWhile(() -> false); // The local values apply meanwhile.
+        ((FirstLoad.Owner) live).firstLoad().delayReadinessWhile(() -> false); // The local values apply meanwhile.
         imported.cacheFile().ifPresent(file -> onChange(file::write));
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the images of all topics at one moment, without a lock that ordinary commits would share. Thread-safe. */
-final class Cuts {
+final class ConsistentSnapshots {
 
     /*
      * The moment is the write to `open`. From then on, whichever thread first holds the monitor of a topic saves its image before it
@@ -23,7 +23,7 @@ final class Cuts {
     private final ReentrantLock exclusive = new ReentrantLock();
     private volatile @Nullable Map<String, TopicImage> open;
 
-    Cuts(TopicStores topics) {
+    ConsistentSnapshots(TopicStores topics) {
         this.topics = topics;
     }
 

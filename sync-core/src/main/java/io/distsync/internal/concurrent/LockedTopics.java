@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The topics, fences and streams that the open transactions of each thread have locked. A thread that waits for its own transaction
  * never proceeds, and the store cannot see this deadlock, because the wait uses another connection.
  */
-public final class HeldTopics {
+public final class LockedTopics {
 
     /* Threads. Only a thread itself reads or changes its map of holders. */
 

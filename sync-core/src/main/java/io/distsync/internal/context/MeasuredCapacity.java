@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * The room of a node whose load does not delay its replies (ADR 0067). They may still be slow, because of distance, a broker or a hung
  * server. Not thread-safe.
  */
-final class ProvenRoom {
+final class MeasuredCapacity {
 
     /*
      * Proof. The load of a request is what the node had in flight once it was sent. A reply is prompt if it took little more than
@@ -87,7 +87,7 @@ final class ProvenRoom {
     private Reply proof = lastPrompt;
     private double gain;
 
-    ProvenRoom(long timeoutNanos) {
+    MeasuredCapacity(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }
 

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
  * The threads of a node that work under a grant, such as a lock. Each grant has a number. A {@link ReadFence} that has asked the store
  * after a number was drawn lets all holders up to that number read the local copy.
  */
-public final class Holders {
+public final class GrantScopes {
 
     /* Threads. Any thread may call any method. The monitor guards the counts of the users. */
 
     /** Has no holders. */
-    public static final Holders NONE = new Holders(Holder.Clock.SYSTEM);
+    public static final GrantScopes NONE = new GrantScopes(GrantScope.Clock.SYSTEM);
 
     private static final int SLOTS = 1024;
     private static final VarHandle COUNTS = MethodHandles.arrayElementVarHandle(int[].class);
 
-    private final Holder.Clock clock;
+    private final GrantScope.Clock clock;
     private final LogLimiter logLimiter = new LogLimiter();
     private final AtomicLong lastGrant = new AtomicLong();
 
@@ -38,7 +38,7 @@ public final class Holders {
     private final int[] sections = new int[SLOTS];
 
     @SuppressWarnings("ThreadLocalUsage") // A lock of one node must not delay the reads of another.
-    private final ThreadLocal<@Nullable Holder> ofThread = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable GrantScope> ofThread = new ThreadLocal<>();
 
     private int services;
     private int cacheSets;
@@ -48,7 +48,7 @@ public final class Holders {
     /** A write shows at once only in the copies of its own service, or of its own set of caches. */
     private volatile boolean hasSeparateCopies;
 
-    public Holders(Holder.Clock clock) {
+    public GrantScopes(GrantScope.Clock clock) {
         this.clock = clock;
     }
 
@@ -69,8 +69,8 @@ public final class Holders {
     }
 
     /** Returns the holders of the node that uses this backend. A mocked service has no backend. */
-    public static Holders of(@Nullable SyncBackend backend) {
-        return NodeState.of(backend).part(Holders.class, () -> new Holders(Holder.Clock.SYSTEM));
+    public static GrantScopes of(@Nullable SyncBackend backend) {
+        return NodeState.of(backend).part(GrantScopes.class, () -> new GrantScopes(GrantScope.Clock.SYSTEM));
     }
 
     /** Counts a new service. The only service on a store in this process needs no checks, because it makes all writes itself. */
@@ -111,7 +111,7 @@ public final class Holders {
     public void onUndeliveredInvalidation(Supplier<String> cache, Supplier<CompletableFuture<Void>> delivery) {
         if (Arrays.stream(sections).anyMatch(count -> count > 0)) {
             invalidationsSent = delivery.get();
-            new Holder(clock, logLimiter)
+            new GrantScope(clock, logLimiter)
                     .reportUnconfirmed(cache, "this node could not send an eviction to the next holder yet");
         }
     }
@@ -127,12 +127,12 @@ public final class Holders {
     }
 
     /** Returns the calling thread if it has an open section. A plain read suffices, because the thread itself has counted it. */
-    public @Nullable Holder current() {
+    public @Nullable GrantScope current() {
         return sections[slot()] == 0 ? null : lookUp();
     }
 
-    private @Nullable Holder lookUp() {
-        Holder holder = ofThread.get();
+    private @Nullable GrantScope lookUp() {
+        GrantScope holder = ofThread.get();
         return holder != null && holder.hasSections() ? holder : null;
     }
 
@@ -146,7 +146,7 @@ public final class Holders {
      * handle under the lock of a view, which the thread with the store's reply may need.
      */
     public Section suspend() {
-        Holder holder = current();
+        GrantScope holder = current();
         if (holder == null) {
             return Section.NONE;
         }
@@ -187,7 +187,7 @@ public final class Holders {
                 drawn = lastGrant.incrementAndGet();
                 number = drawn;
             }
-            return open(drawn, timeout, new Holder.Tenancy(lease, isValid));
+            return open(drawn, timeout, new GrantScope.Tenancy(lease, isValid));
         }
 
         /** As {@link #enter}, and also includes the writes of the node's earlier sections. */
@@ -204,9 +204,9 @@ public final class Holders {
         }
     }
 
-    private Section open(long grant, Duration timeout, Holder.Tenancy tenancy) {
-        Holder known = lookUp();
-        Holder holder = known == null ? new Holder(clock, logLimiter) : known;
+    private Section open(long grant, Duration timeout, GrantScope.Tenancy tenancy) {
+        GrantScope known = lookUp();
+        GrantScope holder = known == null ? new GrantScope(clock, logLimiter) : known;
         int slot = slot();
         holder.open(grant, timeout, tenancy);
         ofThread.set(holder);

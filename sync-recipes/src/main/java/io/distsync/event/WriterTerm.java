@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The right of this node to write a read model. It ends with the term, or when the projection stops on this node. */
-record Tenure<E>(
+record WriterTerm<E>(
         ProjectionDefinition<E> definition, ProjectionControl control, FencingToken token, BooleanSupplier validity) {
 
     private static final Logger log = LoggerFactory.getLogger(Projector.class);
@@ -33,12 +33,12 @@ record Tenure<E>(
         return !isValid() || definition.events().work().isShuttingDown();
     }
 
-    /** Returns the tenure for the generation of an upgrade, which has its own fence. */
-    Tenure<E> forUpgrade(FencingToken claim) {
-        return new Tenure<>(definition.withModel(definition.model().forUpgrade()), control, claim, validity);
+    /** Returns the term for the generation of an upgrade, which has its own fence. */
+    WriterTerm<E> forUpgrade(FencingToken claim) {
+        return new WriterTerm<>(definition.withModel(definition.model().forUpgrade()), control, claim, validity);
     }
 
-    /** Waits after an outage, unless a command arrives or the tenure ends. */
+    /** Waits after an outage, unless a command arrives or the term ends. */
     void backOff(int retries) {
         Future<?> elapsed = control.wakeAfter(BACKOFF.delay(retries));
         while (isValid() && !elapsed.isDone() && !control.hasChangedCommands()) {

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  * @param head a position at which the store had these entries
  * @param absentKeys the keys without an entry
  */
-public record Findings(Version head, List<Entry> entries, List<String> absentKeys) {
+public record UnchangedEntries(Version head, List<Entry> entries, List<String> absentKeys) {
 
-    public static final Findings NONE = new Findings(Version.ABSENT, List.of(), List.of());
+    public static final UnchangedEntries NONE = new UnchangedEntries(Version.ABSENT, List.of(), List.of());
 
     /**
      * Returns what the reply proves about the keys that the commit has checked or deleted without changing them.
      *
      * @param checked returns the payload of an entry whose version the commit has checked, or {@code null} if it is unknown
      */
-    public static Findings of(Commit commit, CommitResult reply, Function<String, @Nullable Payload> checked) {
-        Findings found = new Findings(reply.head(), new ArrayList<>(), new ArrayList<>());
+    public static UnchangedEntries of(Commit commit, CommitResult reply, Function<String, @Nullable Payload> checked) {
+        UnchangedEntries found = new UnchangedEntries(reply.head(), new ArrayList<>(), new ArrayList<>());
         if (reply instanceof CommitResult.Conflict conflict) {
             conflict.failed().forEach(found::addFailed);
         } else if (reply instanceof CommitResult.Committed committed) {

@@ -15,12 +15,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread with open sections of {@link Holders}. Its highest grant stands for all of them. */
-public final class Holder {
+/** A thread with open sections of {@link GrantScopes}. Its highest grant stands for all of them. */
+public final class GrantScope {
 
     /* Threads. Any thread may close a section. Only the holder's own thread calls the other methods. */
 
-    private static final Logger log = LoggerFactory.getLogger(Holder.class);
+    private static final Logger log = LoggerFactory.getLogger(GrantScope.class);
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     /** The time that a healthy store has to answer. A cache waits no longer, and neither does a thread whose grant is invalid. */
@@ -63,7 +63,7 @@ public final class Holder {
     private long grant;
     private long shortWaitNanos;
 
-    Holder(Clock clock, LogLimiter logLimiter) {
+    GrantScope(Clock clock, LogLimiter logLimiter) {
         this.clock = clock;
         this.logLimiter = logLimiter;
     }
