@@ -81,10 +81,10 @@ final class TurnKeeper<T> {
      *
      * @param turn the step that the attempt must wait for, if any
      */
-    record Admission<T>(
+    record Decision<T>(
             List<WriteOperation<T, ?>> batch, @Nullable CompletableFuture<?> turn) {
 
-        Admission {
+        Decision {
             batch = List.copyOf(batch); // Other threads may read the batch of an attempt.
         }
     }
@@ -115,7 +115,7 @@ final class TurnKeeper<T> {
 
     /** Adds the writes whose turn has started, and removes those that must wait. Returns {@code null} if nothing changes. */
     @Nullable
-    Admission<T> admit(List<WriteOperation<T, ?>> given) {
+    Decision<T> admit(List<WriteOperation<T, ?>> given) {
         Turns store = client.turns();
         if (aside.isEmpty() && (store == null || !anyMustWait(store, given))) {
             return null;
@@ -137,7 +137,7 @@ final class TurnKeeper<T> {
                 return waitInLine(store, admitted);
             }
         }
-        return new Admission<>(admitted, null);
+        return new Decision<>(admitted, null);
     }
 
     private boolean anyMustWait(Turns store, List<WriteOperation<T, ?>> batch) {
@@ -236,7 +236,7 @@ final class TurnKeeper<T> {
         return all;
     }
 
-    private Admission<T> waitInLine(Turns store, List<WriteOperation<T, ?>> given) {
+    private Decision<T> waitInLine(Turns store, List<WriteOperation<T, ?>> given) {
         for (Turn<T> turn : aside.values()) {
             turn.writes()
                     .forEach(write ->
@@ -248,7 +248,7 @@ final class TurnKeeper<T> {
         Turn<T> turn = newTurn(store, batch, batch.stream().flatMap(write -> write.keys().stream()));
         held = List.of(turn);
         client.recordContention();
-        return new Admission<>(batch, turn.await().thenApply(started -> turn));
+        return new Decision<>(batch, turn.await().thenApply(started -> turn));
     }
 
     /** Returns the batch that has waited in line, with the writes that have arrived in the meantime. */

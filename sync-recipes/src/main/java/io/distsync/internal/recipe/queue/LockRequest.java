@@ -20,14 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle of one request for a lock or for permits.
+ * One request for a lock or for permits. A lock is a queue of leased entries in one topic, and works in these steps:
  *
  * <ol>
- *   <li>The request joins the queue with a {@link QueueEntry}.
- *   <li>A {@link Waiter} applies the {@link QueueRule} until the request acquires or leaves. If the entry loses its lease
- *       first, the request joins again at the end of the queue.
- *   <li>A {@link Hold} takes over the entry until it is released or lost.
+ *   <li>The request appends a {@link QueueEntry}. The store gives it a key above all earlier ones, and the same commit reads the end of the queue.
+ *   <li>If no earlier entry conflicts with it ({@link QueueRule}), the request has acquired. The version of its entry is the fencing token.
+ *   <li>Otherwise, a {@link Waiter} watches the nearest conflicting entry, reads the queue when that entry is gone, and continues at step 2. If its
+ *       own entry loses its lease first, the request starts again at step 1. If the wait ends, the request deletes its entry.
+ *   <li>A {@link Hold} renews the lease until the holder releases, which deletes the entry. The entry of a crashed holder expires.
  * </ol>
+ *
+ * <p>A semaphore differs only in the rule: the permits of the entry and of all earlier ones must fit into the capacity.
  */
 public final class LockRequest {
 

@@ -1,8 +1,7 @@
 /**
  * The queue of leased entries on which locks and semaphores are built. This package is internal.
  *
- * <p>{@link io.distsync.internal.recipe.queue.QueueRule} contains the algorithm, and {@link io.distsync.internal.recipe.queue.LockRequest} describes
- * the life cycle of a request.
+ * <p>{@link io.distsync.internal.recipe.queue.LockRequest} tells the algorithm in four steps.
  */
 @NullMarked
 package io.distsync.internal.recipe.queue;
