@@ -540,12 +540,12 @@ class ArchitectureTest {
         }
     }
 
-    /** Leaves out the helpers for tests, which share our package prefix but come from another module. */
+    /** Leaves out the helpers for tests and the tests of the core, which share our package prefix but come from other modules. */
     static final class WithoutTestSupport implements ImportOption {
 
         @Override
         public boolean includes(Location location) {
-            return !location.contains("/io/distsync/testsupport/");
+            return !location.contains("/io/distsync/testsupport/") && !location.contains("-tests.jar");
         }
     }
 }
