@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The workloads of {@link SmallHeapTest}. The arguments are the name of one, and the port of Redis or 0 for local mode. */
@@ -56,7 +58,7 @@ final class SmallHeapProgram {
                 : RedisSyncBackend.builder(RedisFixture.driver(), RedisURI.create("127.0.0.1", port))
                         .build();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
-            System.out.println(Arrays.toString(failure.getStackTrace()) + failure);
+            System.out.println(failure + " " + Arrays.toString(failure.getStackTrace()));
             Runtime.getRuntime().halt(1);
         });
         Workload.valueOf(arguments[0])
@@ -95,7 +97,7 @@ final class SmallHeapProgram {
         for (int i = 0; i < calls; i++) {
             String key = "k" + i % 100;
             CompletableFuture<?> call =
-                    i % 2 == 0 ? map.updateAsync(key, n -> n + 1) : map.commitAsync(commit -> commit.add(key, 1));
+                    i < 70_000 ? map.updateAsync(key, n -> n + 1) : map.commitAsync(commit -> commit.add(key, 1));
             var unused = call.whenComplete((result, failure) -> {
                 if (failure == null || failure instanceof NotAppliedException) {
                     (failure == null ? applied : refused).incrementAndGet();
@@ -137,21 +139,19 @@ final class SmallHeapProgram {
         SyncCounters counters = SyncCounters.using(service);
         SyncLocks locks = SyncLocks.using(service);
         SyncSemaphores semaphores = SyncSemaphores.using(service);
-        Together.run(16, thread -> {
-            for (int i = thread; i < 30_000; i += 16) {
-                counters.counter("n" + i).increment();
-                service.send(Topic.of("order:" + i, Long.class), 1L);
-                if (i < 8_000) {
-                    locks.tryLock("n" + i, Waits.BOUND).orElseThrow().close();
-                    semaphores
-                            .semaphore("n" + i, 2)
-                            .tryAcquire(Waits.BOUND)
-                            .orElseThrow()
-                            .close();
-                    counters.leased("n" + i).close();
-                }
+        IntConsumer useName = i -> {
+            counters.counter("n" + i).increment();
+            service.send(Topic.of("order:" + i, Long.class), 1L);
+            if (i % 4 == 0) {
+                locks.tryLock("n" + i, Waits.BOUND).orElseThrow().close();
+                semaphores.semaphore("n" + i, 2).tryAcquire(Waits.BOUND).orElseThrow().close();
+                counters.leased("n" + i).close();
             }
-        });
+        };
+        for (int round = 0; round < 15; round++) {
+            int first = round * 2_000;
+            Together.run(16, thread -> IntStream.range(0, 125).forEach(i -> useName.accept(first + thread * 125 + i)));
+        }
         eventually().untilAsserted(() -> {
             assertThat(counters.counter("n7").get()).isEqualTo(1);
             assertThat(retainedBytes()).isLessThan(48 * MEGABYTE);

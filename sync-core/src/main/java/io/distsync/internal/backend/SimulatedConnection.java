@@ -72,6 +72,11 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
     }
 
     @Override
+    public CompletionStage<Page> readKeys(String topic, Selection selection) {
+        return read(topic, selection);
+    }
+
+    @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
         return request(() -> super.commit(Transfers.commit(commit)).thenApply(Transfers::result));
     }
