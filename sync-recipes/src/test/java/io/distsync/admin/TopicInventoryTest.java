@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -27,6 +28,7 @@ class TopicInventoryTest {
     void everyClassThatDeclaresAnOwnerIsListedForTheInventoryAndForNativeImages() {
         JavaClasses library = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+.withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages("io.distsync");
         List<String> declaring = Stream.of(TopicOwner.class, TopicPriority.class)
                 .flatMap(type -> library.get(type).getMethodCallsToSelf().stream())
@@ -44,6 +46,18 @@ class TopicInventoryTest {
         assertThat(Repository.read(resources
                         + "META-INF/native-image/io.distsync/sync-recipes-topic-owners/reachability-metadata.json"))
                 .contains(declaring);
+    }
+
+    @Test
+    void coreReservesThePrefixOfEachRecipe() {
+        List<String> prefixes = Repository.files("sync-recipes/src/main/java", ".java").stream()
+                .flatMap(source -> Pattern.compile("(?:TopicOwner\\.declare|declareOwner)\\(\\s*\"([^\"]+)")
+                        .matcher(Repository.read(source))
+                        .results())
+                .map(declaration -> declaration.group(1))
+                .toList();
+
+        assertThat(prefixes).contains("lock:").allMatch(prefix -> OwnerDeclarations.RESERVED.stream().anyMatch(prefix::startsWith));
     }
 
     @Test

@@ -16,8 +16,9 @@ public final class OwnerDeclarations {
     /** Each jar may have this resource, with one class name on each line. */
     public static final String RESOURCE = "META-INF/distsync/topic-owners";
 
-    /** The prefix of the topics that the library keeps for itself, such as the audit trail. */
-    private static final String LIBRARY = "sync.";
+    /** The prefixes of the library and of its recipes. A node without {@code sync-recipes} may share its store with nodes that have them. */
+    public static final List<String> RESERVED = List.of(
+            "sync.", "config:", "counter:leased:", "election:", "events:", "held:", "lock:", "projection:", "queue-notices:", "readmodel:", "registry:", "semaphore:", "shards:");
 
     private static volatile boolean loaded;
 
@@ -31,7 +32,7 @@ public final class OwnerDeclarations {
         }
         return TopicOwner.of(topic)
                 .map(TopicOwner::prefix)
-                .or(() -> topic.startsWith(LIBRARY) ? Optional.of(LIBRARY) : Optional.empty());
+                .or(() -> RESERVED.stream().filter(topic::startsWith).findFirst());
     }
 
     private static void initialize(ClassLoader loader) {
