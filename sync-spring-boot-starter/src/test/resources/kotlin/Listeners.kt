@@ -1,8 +1,8 @@
 import io.distsync.SyncService
 import io.distsync.Topic
 import io.distsync.boot.SyncListener
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration
+import io.distsync.boot.autoconfigure.SyncConfigurationException
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration
 import java.util.concurrent.CompletableFuture
 import java.util.concurrent.TimeUnit
@@ -39,7 +39,7 @@ fun main() {
             ),
         )
     runner.withBean(Suspending::class.java).run { context ->
-        val failure = generateSequence(context.startupFailure) { it.cause }.last() as InvalidSyncListenerException
+        val failure = generateSequence(context.startupFailure) { it.cause }.last() as SyncConfigurationException
         println("refused ${failure.message} ${failure.action()}")
     }
     runner.withBean(Blocking::class.java).run { context ->

@@ -67,9 +67,17 @@ final class BeanNameCheck {
         public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
             for (String name : taken) {
                 if (isOfStarter(name, registry)) {
-                    throw new BeanNameClashException(name);
+                    throw clash(name);
                 }
             }
         }
+    }
+
+    static SyncConfigurationException clash(String name) {
+        return new SyncConfigurationException(
+                "The application defines a bean named '" + name
+                        + "', but sync-spring-boot-starter uses that name for a bean of its own.",
+                "Rename your bean, for example with @Component(\"myName\") or @Bean(\"myName\"). Its class can keep its"
+                        + " name. Do not enable bean overriding, because one of the two beans would be lost.");
     }
 }

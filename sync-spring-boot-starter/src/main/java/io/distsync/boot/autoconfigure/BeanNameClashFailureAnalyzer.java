@@ -17,7 +17,7 @@ final class BeanNameClashFailureAnalyzer extends AbstractFailureAnalyzer<BeanDef
                 == BeanNameCheck.isOfStarter(cause.getExistingDefinition())) {
             return null;
         }
-        BeanNameClashException clash = new BeanNameClashException(cause.getBeanName());
+        SyncConfigurationException clash = BeanNameCheck.clash(cause.getBeanName());
         return new FailureAnalysis(clash.getMessage(), clash.action(), cause);
     }
 }

@@ -32,7 +32,11 @@ final class SpringBootVersionCheck
                 && Binder.get(event.getEnvironment())
                         .bind("sync.enabled", Boolean.class)
                         .orElseGet(() -> true)) {
-            throw new UnsupportedSpringBootException(version);
+            throw new SyncConfigurationException(
+                    "sync-spring-boot-starter requires Spring Boot 4, but the application runs on Spring Boot "
+                            + version + ".",
+                    "Upgrade to Spring Boot 4; or replace the starter with io.distsync:sync-core and define a SyncService"
+                            + " bean; or set sync.enabled=false.");
         }
     }
 

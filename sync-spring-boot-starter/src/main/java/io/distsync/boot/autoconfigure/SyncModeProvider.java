@@ -89,7 +89,7 @@ public interface SyncModeProvider {
     /**
      * Returns the libraries that the application must add for this mode, by default none. A key has the form {@code
      * group:artifact}, and its value names the classes that indicate the presence of the library. If a class is missing,
-     * the start fails with a {@link ClientLibraryMissingException}.
+     * the start fails with a {@link SyncConfigurationException}.
      */
     default Map<String, List<String>> requiredLibraries() {
         return Map.of();

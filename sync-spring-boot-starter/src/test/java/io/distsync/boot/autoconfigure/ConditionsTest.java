@@ -132,6 +132,7 @@ class ConditionsTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(UnsuitableRedisConnectionException.class));
+                        .isInstanceOf(SyncConfigurationException.class)
+                        .hasMessageContaining("LettuceConnectionFactory"));
     }
 }

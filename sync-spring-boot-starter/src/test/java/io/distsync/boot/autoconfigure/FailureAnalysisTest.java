@@ -78,8 +78,11 @@ class FailureAnalysisTest {
         ClassLoader without = new FilteredClassLoader(missing);
         runner.withClassLoader(without)
                 .withPropertyValues("sync.mode=" + mode)
-                .run(context ->
-                        assertThat(context).getFailure().rootCause().isInstanceOf(ClientLibraryMissingException.class));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(SyncConfigurationException.class)
+                        .hasMessageContaining("missing class " + missing));
 
         startAndExpectFailure(App.class, new DefaultResourceLoader(without), "--sync.mode=" + mode);
 
@@ -233,7 +236,7 @@ class FailureAnalysisTest {
 
     @Test
     void invalidTopicNameOfAListenerIsReported(CapturedOutput output) {
-        assertFailsWith(BadListenerTopic.class, InvalidSyncTopicException.class);
+        assertStartFails(BadListenerTopic.class);
 
         assertThat(output)
                 .contains("Invalid topic name in @SyncListener method " + BadListenerTopic.class.getName()
@@ -243,7 +246,7 @@ class FailureAnalysisTest {
 
     @Test
     void invalidTopicNameOfAnAnnotatedTypeIsReported(CapturedOutput output) {
-        assertFailsWith(BadAnnotation.class, InvalidSyncTopicException.class);
+        assertStartFails(BadAnnotation.class);
 
         assertThat(output)
                 .contains("Invalid topic name in @SyncTopic on " + Misnamed.class.getName())
@@ -252,7 +255,7 @@ class FailureAnalysisTest {
 
     @Test
     void stateWithoutTopicIsReported(CapturedOutput output) {
-        assertFailsWith(NoTopic.class, InvalidSyncTopicException.class);
+        assertStartFails(NoTopic.class);
 
         assertThat(output)
                 .contains("Cannot determine the topic for parameter 0 of the constructor of " + NoTopic.class.getName())
@@ -261,7 +264,7 @@ class FailureAnalysisTest {
 
     @Test
     void listenerOfAStateWithoutTopicIsReported(CapturedOutput output) {
-        assertFailsWith(ListenerWithoutTopic.class, InvalidSyncTopicException.class);
+        assertStartFails(ListenerWithoutTopic.class);
 
         assertThat(output)
                 .contains("Cannot determine the topic for @SyncListener method " + ListenerWithoutTopic.class.getName())
@@ -270,7 +273,7 @@ class FailureAnalysisTest {
 
     @Test
     void topicWithTwoTypesIsReportedWithBothLocations(CapturedOutput output) {
-        assertFailsWith(TwoTypes.class, TopicTypeMismatchException.class);
+        assertStartFails(TwoTypes.class);
 
         assertThat(output)
                 .contains("The topic 'app_state' is used with two types: ")
@@ -281,7 +284,7 @@ class FailureAnalysisTest {
 
     @Test
     void conflictingTopicDefinitionsAreReported(CapturedOutput output) {
-        assertFailsWith(TwoWays.class, InvalidSyncTopicException.class);
+        assertStartFails(TwoWays.class);
 
         assertThat(output)
                 .contains("The topic of listener 'failureAnalysisTest.TwoWays.listen' cannot be opened: topic"
@@ -292,7 +295,7 @@ class FailureAnalysisTest {
 
     @Test
     void nonVoidListenerIsReported(CapturedOutput output) {
-        assertFailsWith(Returning.class, InvalidSyncListenerException.class);
+        assertStartFails(Returning.class);
 
         assertThat(output)
                 .contains("The @SyncListener method " + Returning.class.getName() + ".listen(AppState) returns String.")
@@ -301,59 +304,59 @@ class FailureAnalysisTest {
 
     @Test
     void listenerWithoutParameterIsReported(CapturedOutput output) {
-        assertFailsWith(WithoutParameter.class, InvalidSyncListenerException.class);
+        assertStartFails(WithoutParameter.class);
 
         assertThat(output).contains(".listen() has no parameter.");
     }
 
     @Test
     void listenerWithOtherParametersIsReported(CapturedOutput output) {
-        assertFailsWith(ExtraParameter.class, InvalidSyncListenerException.class);
+        assertStartFails(ExtraParameter.class);
 
         assertThat(output).contains("has parameters that are neither the state nor its version.");
     }
 
     @Test
     void wildcardStateTypeIsReported(CapturedOutput output) {
-        assertFailsWith(WildcardListener.class, InvalidSyncTopicException.class);
+        assertStartFails(WildcardListener.class);
 
         assertThat(output).contains("the state type cannot be resolved");
     }
 
     @Test
     void idUsedTwiceIsReported(CapturedOutput output) {
-        assertFailsWith(SameId.class, InvalidSyncListenerException.class);
+        assertStartFails(SameId.class);
 
         assertThat(output).contains("has the id 'same', which another listener already uses.");
     }
 
     @Test
     void missingErrorHandlerIsReported(CapturedOutput output) {
-        assertFailsWith(NoHandler.class, InvalidSyncListenerException.class);
+        assertStartFails(NoHandler.class);
 
         assertThat(output).contains("names the error handler 'nobody', which is not a bean of type");
     }
 
     @Test
     void unresolvablePlaceholderIsReported(CapturedOutput output) {
-        assertFailsWith(BadPlaceholder.class, InvalidSyncListenerException.class);
+        assertStartFails(BadPlaceholder.class);
 
         assertThat(output).contains("has topic = '${nowhere}', which cannot be resolved");
     }
 
     @Test
     void invalidAutoStartupIsReported(CapturedOutput output) {
-        assertFailsWith(BadAutoStartup.class, InvalidSyncListenerException.class);
+        assertStartFails(BadAutoStartup.class);
 
         assertThat(output).contains("has autoStartup = 'perhaps'.");
     }
 
     /** Asserts the exception type, then starts an application to print the failure analysis. */
-    private void assertFailsWith(Class<?> bean, Class<? extends SyncConfigurationException> failure) {
+    private void assertStartFails(Class<?> bean) {
         runner.withUserConfiguration(bean)
                 .run(context -> assertThat(
                                 Stream.iterate(context.getStartupFailure(), Objects::nonNull, Throwable::getCause))
-                        .hasAtLeastOneElementOfType(failure));
+                        .hasAtLeastOneElementOfType(SyncConfigurationException.class));
         startAndExpectFailure(bean, null);
     }
 

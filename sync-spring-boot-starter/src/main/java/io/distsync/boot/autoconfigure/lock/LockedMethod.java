@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.lock;
 
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.SyncLocks;
@@ -35,7 +35,7 @@ record LockedMethod(
      * Resolves and validates the annotation of a method.
      *
      * @param placeholders resolves the placeholders in an attribute value
-     * @throws InvalidSyncMethodException if an attribute or the return type is invalid
+     * @throws SyncConfigurationException if an attribute or the return type is invalid
      */
     static LockedMethod of(
             InterceptedMethod described, Method method, SyncLocked locked, UnaryOperator<String> placeholders) {

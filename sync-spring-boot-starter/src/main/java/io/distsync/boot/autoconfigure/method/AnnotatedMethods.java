@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.method;
 
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -26,7 +26,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
         /**
          * Returns the resolved attributes of the method.
          *
-         * @throws InvalidSyncMethodException if the method or its annotation is invalid
+         * @throws SyncConfigurationException if the method or its annotation is invalid
          */
         M read(InterceptedMethod described, Method method, A annotation);
     }
@@ -75,7 +75,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
     /**
      * Parses all annotated methods of a bean and verifies that the proxy intercepts them.
      *
-     * @throws InvalidSyncMethodException if a method is invalid
+     * @throws SyncConfigurationException if a method is invalid
      */
     void check(Object proxy) {
         Class<?> beanType = BeanMethods.classOf(proxy);

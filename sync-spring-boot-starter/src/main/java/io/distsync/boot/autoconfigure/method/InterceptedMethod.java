@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.method;
 
 import io.distsync.boot.OnBusy;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -38,8 +38,9 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
     }
 
     /** Creates an exception that reports a problem with this method. */
-    public InvalidSyncMethodException invalid(String problem, String action) {
-        return new InvalidSyncMethodException(annotation, place, problem, action);
+    public SyncConfigurationException invalid(String problem, String action) {
+        return new SyncConfigurationException(
+                "The @" + annotation.getSimpleName() + " method " + place + " " + problem, action);
     }
 
     void checkIntercepted(Method method, Object proxy) {

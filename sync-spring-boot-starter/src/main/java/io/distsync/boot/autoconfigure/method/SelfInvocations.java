@@ -1,6 +1,6 @@
 package io.distsync.boot.autoconfigure.method;
 
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.method.OwnCalls.Call;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +63,7 @@ final class SelfInvocations {
         this.beanType = beanType;
     }
 
-    /** @throws InvalidSyncMethodException if a method can run without the protection of its annotation */
+    /** @throws SyncConfigurationException if a method can run without the protection of its annotation */
     static void refuse(Class<?> beanType, Map<Method, ? extends Annotation> methods) {
         SelfInvocations check = new SelfInvocations(beanType);
         methods.forEach((method, annotation) -> check.annotated.put(

@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.raft;
 
 import io.distsync.backend.raft.RaftStartupException;
 import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.boot.autoconfigure.RaftConfigurationException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.time.TimeSource;
@@ -86,7 +86,7 @@ class RaftBackendConfiguration {
                 setter.accept(value);
             }
         } catch (IllegalArgumentException e) {
-            throw new RaftConfigurationException(e, "Change " + property + ".");
+            throw cannotStart(e, "Change " + property + ".");
         }
     }
 
@@ -94,13 +94,20 @@ class RaftBackendConfiguration {
         try {
             return builder.build();
         } catch (RaftStartupException e) {
-            throw new RaftConfigurationException(e, action(e.reason()));
+            throw cannotStart(e, action(e.reason()));
         } catch (IllegalArgumentException e) {
-            throw new RaftConfigurationException(
+            throw cannotStart(
                     e,
                     "Set sync.raft.name to one of the names in sync.raft.members. A node without a vote needs another"
                             + " name and its own sync.raft.listener-address.");
         }
+    }
+
+    private static SyncConfigurationException cannotStart(RuntimeException cause, String action) {
+        SyncConfigurationException failure =
+                new SyncConfigurationException("The Raft member cannot start: " + cause.getMessage(), action);
+        failure.initCause(cause);
+        return failure;
     }
 
     private static String action(RaftStartupException.Reason reason) {

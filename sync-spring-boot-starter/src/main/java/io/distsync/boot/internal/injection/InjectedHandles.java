@@ -4,7 +4,6 @@ import io.distsync.DistributedSync;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.boot.internal.load.AwaitedLoad;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -70,7 +69,7 @@ final class InjectedHandles implements AutoCloseable, AwaitedLoad.Source {
         try {
             return opened.computeIfAbsent(HandleKey.of(point, topic), it -> opener.apply(topic));
         } catch (IllegalArgumentException e) {
-            throw InvalidSyncTopicException.refused(location, e);
+            throw TopicFailures.refused(location, e);
         }
     }
 

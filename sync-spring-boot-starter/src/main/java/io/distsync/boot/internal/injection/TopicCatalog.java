@@ -3,8 +3,7 @@ package io.distsync.boot.internal.injection;
 import io.distsync.SyncMap;
 import io.distsync.SyncTopic;
 import io.distsync.Topic;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
-import io.distsync.boot.autoconfigure.TopicTypeMismatchException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -49,12 +48,12 @@ public final class TopicCatalog {
         Type type = toJavaType(stateType, topic -> true, location);
         SyncTopic annotation = annotation(type);
         if (annotation != null) {
-            InvalidSyncTopicException.check(annotation.value(), "@SyncTopic on " + type.getTypeName());
+            TopicFailures.checkName(annotation.value(), "@SyncTopic on " + type.getTypeName());
             return recordUse(Topic.of((Class<?>) type), type, location);
         }
         List<Topic<?>> declared = declared(topic -> topic.type().equals(type));
         if (declared.isEmpty()) {
-            throw InvalidSyncTopicException.unnamed(location, type.getTypeName(), remedy);
+            throw TopicFailures.unnamed(location, type.getTypeName(), remedy);
         }
         return recordUse(
                 declared.size() == 1 ? declared.get(0) : selectBean(declared, type, name, location), type, location);
@@ -75,7 +74,7 @@ public final class TopicCatalog {
         }
         Topic<?> chosen = name == null ? null : named.get(name);
         if (chosen == null) {
-            throw new InvalidSyncTopicException(
+            throw new SyncConfigurationException(
                     "Several topics match " + location + ": the beans of type Topic for " + type.getTypeName() + " are "
                             + named.keySet() + ".",
                     "Select a topic with @Qualifier at the injection point or with the topic attribute of "
@@ -100,7 +99,7 @@ public final class TopicCatalog {
     /** Resolves a topic by topic name. */
     public Topic<?> named(String name, ResolvableType stateType, String location) {
         Type type = toJavaType(stateType, topic -> topic.name().equals(name), location);
-        InvalidSyncTopicException.check(name, location);
+        TopicFailures.checkName(name, location);
         return recordUse(
                 annotation(type) == null
                         ? Topic.ofGeneric(name, type)
@@ -128,7 +127,7 @@ public final class TopicCatalog {
             first = existing == null ? candidate : existing;
         }
         if (!first.topic().type().equals(type)) {
-            throw new TopicTypeMismatchException(name, first.topic().type(), first.location(), type, location);
+            throw TopicFailures.typeMismatch(name, first.topic().type(), first.location(), type, location);
         }
         return first.topic();
     }
@@ -149,7 +148,7 @@ public final class TopicCatalog {
         Type unresolved =
                 stateType.getType() instanceof ParameterizedType parameterized ? parameterized : stateType.resolve();
         if (unresolved == null) {
-            throw InvalidSyncTopicException.untyped(location);
+            throw TopicFailures.untyped(location);
         }
         Type resolved = ResolvedTypes.of(stateType);
         if (!(resolved instanceof ParameterizedType) || resolved.equals(unresolved) || annotation(unresolved) != null) {

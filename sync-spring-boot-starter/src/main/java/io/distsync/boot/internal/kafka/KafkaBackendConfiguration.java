@@ -3,7 +3,7 @@ package io.distsync.boot.internal.kafka;
 import io.distsync.Topic;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.AnnotatedTypes;
 import io.distsync.boot.internal.redis.DerivedRedisClient;
@@ -101,7 +101,7 @@ class KafkaBackendConfiguration {
         } catch (KafkaException e) {
             throw KafkaConnectionFailures.rejected(e);
         } catch (IllegalArgumentException e) {
-            InvalidSyncTopicException failure = new InvalidSyncTopicException(
+            SyncConfigurationException failure = new SyncConfigurationException(
                     "A declared topic cannot be mapped to a Kafka topic: " + e.getMessage() + ".",
                     "Give the topic a shorter name, or set a shorter sync.prefix.");
             failure.initCause(e);

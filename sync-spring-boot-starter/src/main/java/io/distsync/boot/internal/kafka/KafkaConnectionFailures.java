@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.kafka;
 
-import io.distsync.boot.autoconfigure.UnsuitableKafkaConnectionException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.util.List;
 
 /** Describes why the Kafka configuration of the application is unsuitable, and how to correct it. */
@@ -12,7 +12,7 @@ final class KafkaConnectionFailures {
     private KafkaConnectionFailures() {}
 
     /** @param type the type of the bean that provides the settings */
-    static UnsuitableKafkaConnectionException missing(Class<?> type) {
+    static SyncConfigurationException missing(Class<?> type) {
         return failure(
                 "there is no bean of type " + type.getSimpleName() + ".",
                 "Do not exclude KafkaAutoConfiguration, or define a " + type.getSimpleName() + "; or "
@@ -20,7 +20,7 @@ final class KafkaConnectionFailures {
     }
 
     /** Creates an exception for beans that disagree about the given connection settings. */
-    static UnsuitableKafkaConnectionException ambiguous(Class<?> type, List<String> names, List<String> conflicts) {
+    static SyncConfigurationException ambiguous(Class<?> type, List<String> names, List<String> conflicts) {
         return failure(
                 "there are several beans of type " + type.getSimpleName() + ": " + String.join(", ", names)
                         + ". They differ in " + String.join(", ", conflicts) + ".",
@@ -29,7 +29,7 @@ final class KafkaConnectionFailures {
     }
 
     /** @param implementation the class that does not expose its settings */
-    static UnsuitableKafkaConnectionException settingsUnavailable(Class<?> type, Class<?> implementation) {
+    static SyncConfigurationException settingsUnavailable(Class<?> type, Class<?> implementation) {
         return failure(
                 "the bean of type " + type.getSimpleName() + " does not expose its settings: "
                         + implementation.getName() + ".getConfigurationProperties() is empty or unsupported.",
@@ -37,12 +37,12 @@ final class KafkaConnectionFailures {
     }
 
     /** Creates an exception for settings that the Kafka clients rejected. */
-    static UnsuitableKafkaConnectionException rejected(RuntimeException cause) {
+    static SyncConfigurationException rejected(RuntimeException cause) {
         Throwable root = cause;
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        UnsuitableKafkaConnectionException failure = failure(
+        SyncConfigurationException failure = failure(
                 "the Kafka clients rejected the application's settings: " + root.getMessage(),
                 "Change the setting, most likely one of spring.kafka.* or sync.kafka.properties; or "
                         + CUSTOM_BACKEND_ACTION);
@@ -50,7 +50,7 @@ final class KafkaConnectionFailures {
         return failure;
     }
 
-    private static UnsuitableKafkaConnectionException failure(String description, String action) {
-        return new UnsuitableKafkaConnectionException("sync.mode is 'kafka', but " + description, action);
+    private static SyncConfigurationException failure(String description, String action) {
+        return new SyncConfigurationException("sync.mode is 'kafka', but " + description, action);
     }
 }

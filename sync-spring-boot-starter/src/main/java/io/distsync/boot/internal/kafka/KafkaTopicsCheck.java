@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.kafka;
 
 import io.distsync.backend.kafka.KafkaSyncBackend;
-import io.distsync.boot.autoconfigure.KafkaTopicRefusedException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -34,10 +34,23 @@ final class KafkaTopicsCheck implements SmartInitializingSingleton {
         try {
             String reason = backend.awaitTopics(remaining.isNegative() ? Duration.ZERO : remaining);
             if (reason != null) {
-                throw new KafkaTopicRefusedException(reason);
+                throw refused(reason);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // The interrupting thread decides whether startup continues.
         }
+    }
+
+    private static SyncConfigurationException refused(String reason) {
+        return new SyncConfigurationException(
+                "sync.mode is 'kafka', but a Kafka topic failed validation. " + reason
+                        + (reason.endsWith(".") ? "" : "."),
+                "If a topic does not exist, have it created. A node does that itself with the permission Create and "
+                        + "sync.kafka.create-topics=true, which is the default. "
+                        + "Change an unsuitable setting of a Kafka topic (kafka-configs.sh --alter --entity-type topics "
+                        + "--entity-name <topic> --add-config <setting>=<value>); applications can keep running. Do "
+                        + "not delete the topic, because a running client may recreate it with the broker defaults. "
+                        + "If a permission is missing, grant it. Alternatively, change sync.prefix, which is part of every"
+                        + " Kafka topic name.");
     }
 }

@@ -2,7 +2,7 @@ package io.distsync.boot.internal.listener;
 
 import io.distsync.Topic;
 import io.distsync.boot.SyncListener;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.internal.injection.TopicCatalog;
 import io.distsync.version.Limits;
 import java.util.Objects;
@@ -29,7 +29,7 @@ record ListenerAttributes(String topic, String prefix, String id, String errorHa
                 ? topics.ofType(signature.stateType(), null, place, "or set the topic attribute of @SyncListener.")
                 : topics.named(topic, signature.stateType(), place);
         if (signature.isForMap() && !found.options().logPayloads()) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     signature.toString(),
                     "cannot receive values, because topic '" + found.name() + "' logs keys only.",
                     "Remove withKeysOnlyLog() from the topic, or use SyncMap.follow.");
@@ -37,8 +37,8 @@ record ListenerAttributes(String topic, String prefix, String id, String errorHa
         return found;
     }
 
-    InvalidSyncListenerException unknownErrorHandler(String location) {
-        return new InvalidSyncListenerException(
+    SyncConfigurationException unknownErrorHandler(String location) {
+        return ListenerCheck.invalid(
                 location,
                 "names the error handler '" + errorHandler + "', which is not a bean of type SyncListenerErrorHandler.",
                 "Define the bean, or use the errorHandling attribute.");
@@ -46,13 +46,13 @@ record ListenerAttributes(String topic, String prefix, String id, String errorHa
 
     private static String checkPrefix(String prefix, ListenerSignature signature) {
         if (!signature.isForMap() && !prefix.isEmpty()) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     signature.toString(),
                     "has a prefix, but no key.",
                     "To listen to a map, declare " + ListenerSignature.MAP_PARAMETERS + ".");
         }
         if (prefix.length() > Limits.MAX_KEY_LENGTH) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     signature.toString(),
                     "has a prefix of " + prefix.length() + " characters, but a key has at most " + Limits.MAX_KEY_LENGTH
                             + ".",
@@ -63,7 +63,7 @@ record ListenerAttributes(String topic, String prefix, String id, String errorHa
 
     private static boolean parseAutoStartup(String value, String location) {
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     location, "has autoStartup = '" + value + "'.", "Set autoStartup to true or false.");
         }
         return Boolean.parseBoolean(value);
@@ -73,7 +73,7 @@ record ListenerAttributes(String topic, String prefix, String id, String errorHa
         try {
             return Objects.requireNonNullElse(values.resolveStringValue(text), "");
         } catch (RuntimeException e) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     location,
                     "has " + attribute + " = '" + text + "', which cannot be resolved: " + e.getMessage(),
                     "Define the referenced property or bean, or add a default as in ${name:default}.");

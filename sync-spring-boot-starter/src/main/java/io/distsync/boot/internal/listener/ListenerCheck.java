@@ -3,9 +3,9 @@ package io.distsync.boot.internal.listener;
 import io.distsync.Topic;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerErrorHandler;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.internal.injection.TopicCatalog;
+import io.distsync.boot.internal.injection.TopicFailures;
 import io.distsync.boot.internal.method.AnnotationCheck;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
@@ -36,13 +36,13 @@ record ListenerCheck(BeanFactory beans) implements AnnotationCheck<SyncListener>
             Topic<?> topic =
                     attributes.topicIn(beans.getBean(TopicCatalog.class).copy(), signature);
             if (!candidate.claim("topic " + topic.name(), topic.type())) {
-                throw new InvalidSyncListenerException(
+                throw invalid(
                         location,
                         "shares topic '" + topic.name() + "' with a listener of another type.",
                         "Use one type for each topic.");
             }
         } else if (!attributes.topic().isEmpty()) {
-            InvalidSyncTopicException.check(attributes.topic(), "@SyncListener method " + location);
+            TopicFailures.checkName(attributes.topic(), "@SyncListener method " + location);
         }
     }
 
@@ -50,5 +50,10 @@ record ListenerCheck(BeanFactory beans) implements AnnotationCheck<SyncListener>
     private boolean isErrorHandler(String name, Candidate<?> candidate) {
         return beans.containsBean(name)
                 && (!candidate.isStarted() || beans.isTypeMatch(name, SyncListenerErrorHandler.class));
+    }
+
+    /** @param method the method signature, including the class name */
+    static SyncConfigurationException invalid(String method, String problem, String action) {
+        return new SyncConfigurationException("The @SyncListener method " + method + " " + problem, action);
     }
 }

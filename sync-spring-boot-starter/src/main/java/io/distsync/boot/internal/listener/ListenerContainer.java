@@ -11,7 +11,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.Scope;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListenerErrorHandler;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
+import io.distsync.boot.internal.injection.TopicFailures;
 import io.distsync.boot.internal.load.AwaitedLoad;
 import io.distsync.boot.internal.method.Ownership;
 import io.distsync.error.ServiceClosedException;
@@ -127,7 +127,7 @@ final class ListenerContainer<T> {
                     ? new StateRun(service.sync(topic))
                     : new MapRun(service.map(topic));
         } catch (IllegalArgumentException e) {
-            throw InvalidSyncTopicException.refused("listener '" + id + "'", e);
+            throw TopicFailures.refused("listener '" + id + "'", e);
         }
     }
 

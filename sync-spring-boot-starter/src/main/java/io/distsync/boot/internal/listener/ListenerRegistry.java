@@ -2,7 +2,7 @@ package io.distsync.boot.internal.listener;
 
 import io.distsync.SyncService;
 import io.distsync.boot.SyncListenerRegistry;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.internal.context.FirstLoad;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,8 +37,8 @@ final class ListenerRegistry implements SyncListenerRegistry {
         }
     }
 
-    static InvalidSyncListenerException duplicate(String id, String location) {
-        return new InvalidSyncListenerException(
+    static SyncConfigurationException duplicate(String id, String location) {
+        return ListenerCheck.invalid(
                 location,
                 "has the id '" + id + "', which another listener already uses.",
                 "Give each listener a unique id.");

@@ -7,7 +7,6 @@ import io.distsync.Topic;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerErrorHandler;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
 import io.distsync.boot.internal.injection.TopicCatalog;
 import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.Ownership;
@@ -108,7 +107,7 @@ final class ListenerScanner implements SmartInitializingSingleton {
                 .flatMap(source -> source.of(signature.method(), signature.beanType()).stream())
                 .toList();
         if (annotation.laterOnly() && !ownerships.isEmpty()) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     signature.toString(),
                     "has laterOnly = true, so it would miss the changes between two leaders or two owners of a shard.",
                     "Remove laterOnly, and let the method remove each entry that it has handled.");

@@ -5,7 +5,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.boot.Previous;
 import io.distsync.boot.SyncListener;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.version.Version;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -62,11 +62,11 @@ public record ListenerSignature(
     /**
      * Reads the signature of a method.
      *
-     * @throws InvalidSyncListenerException if the method cannot be a listener
+     * @throws SyncConfigurationException if the method cannot be a listener
      */
     public static ListenerSignature of(Method method, Class<?> beanType) {
         if (KotlinDetector.isSuspendingFunction(method)) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     describe(method, beanType),
                     "is a suspending function.",
                     "Remove the modifier suspend, and wrap the body in runBlocking<Unit> { ... }. A listener may block.");
@@ -104,7 +104,7 @@ public record ListenerSignature(
             throw invalid(method, beanType, "has a primitive value, which cannot be null for a removed entry.");
         }
         if (signature.takesPrevious() && (previous <= index || !signature.providesPrevious())) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     signature.toString(),
                     "has a @Previous parameter that cannot receive the previous value.",
                     "After the value or the MapChange, declare @Previous @Nullable T or @Previous Optional<T>."
@@ -125,7 +125,7 @@ public record ListenerSignature(
             return formOf(first) == Form.PLAIN;
         }
         if (ClassUtils.isSimpleValueType(versioned)) {
-            throw new InvalidSyncListenerException(
+            throw ListenerCheck.invalid(
                     describe(method, beanType),
                     "could listen to a state or to a map, because its first parameter could be the state or a key.",
                     "For a state, declare only the Versioned parameter. For a map, take the plain value after the key.");
@@ -190,9 +190,9 @@ public record ListenerSignature(
         return keyed && ResolvableType.forMethodParameter(method, 0, beanType).toClass() != String.class;
     }
 
-    InvalidSyncListenerException unsupportedKey() {
+    SyncConfigurationException unsupportedKey() {
         String key = method.getParameterTypes()[0].getSimpleName();
-        return new InvalidSyncListenerException(
+        return ListenerCheck.invalid(
                 toString(),
                 UNKNOWN_PARAMETERS + " It cannot listen to a map either, because nothing converts a key to " + key
                         + ".",
@@ -255,8 +255,8 @@ public record ListenerSignature(
         return describe(method, beanType);
     }
 
-    private static InvalidSyncListenerException invalid(Method method, Class<?> beanType, String problem) {
-        return new InvalidSyncListenerException(describe(method, beanType), problem, ACTION);
+    private static SyncConfigurationException invalid(Method method, Class<?> beanType, String problem) {
+        return ListenerCheck.invalid(describe(method, beanType), problem, ACTION);
     }
 
     private static String describe(Method method, Class<?> beanType) {

@@ -2,7 +2,7 @@ package io.distsync.boot.internal.listener;
 
 import io.distsync.MapChange;
 import io.distsync.Versioned;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.internal.method.ListenerCall;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -58,7 +58,7 @@ final class ListenerTarget {
     /**
      * Verifies that the method can be invoked.
      *
-     * @throws InvalidSyncListenerException if the method is unreachable through the bean's proxy
+     * @throws SyncConfigurationException if the method is unreachable through the bean's proxy
      */
     void check() {
         resolve(beans.getBean(beanName));
@@ -167,7 +167,7 @@ final class ListenerTarget {
         while (AopUtils.isAopProxy(target)) {
             Object next = AopProxyUtils.getSingletonTarget(target);
             if (next == null) {
-                throw new InvalidSyncListenerException(
+                throw ListenerCheck.invalid(
                         signature.toString(),
                         "cannot be called through the proxy of bean '" + beanName + "'.",
                         "Make it public and not final, or declare it in an interface of the bean.");

@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.redis;
 
-import io.distsync.boot.autoconfigure.UnsuitableRedisConnectionException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.util.List;
 
 /** Describes why the Redis configuration of the application is unsuitable, and how to correct it. */
@@ -14,7 +14,7 @@ final class RedisConnectionFailures {
 
     private RedisConnectionFailures() {}
 
-    static UnsuitableRedisConnectionException masterReplica(String mode) {
+    static SyncConfigurationException masterReplica(String mode) {
         return failure(
                 mode,
                 "the application's connection factory has a static master/replica configuration, which "
@@ -22,7 +22,7 @@ final class RedisConnectionFailures {
                 TOPOLOGY_ACTION);
     }
 
-    static UnsuitableRedisConnectionException noLettuce(String mode) {
+    static SyncConfigurationException noLettuce(String mode) {
         return failure(
                 mode,
                 "there is no bean of type LettuceConnectionFactory.",
@@ -30,7 +30,7 @@ final class RedisConnectionFailures {
     }
 
     /** @param others the bean names of the connection factories that do not use Lettuce */
-    static UnsuitableRedisConnectionException noAddress(String mode, List<String> others) {
+    static SyncConfigurationException noAddress(String mode, List<String> others) {
         return failure(
                 mode,
                 "spring.data.redis.* names no server, and distsync cannot take the address from the connection factory '"
@@ -39,7 +39,7 @@ final class RedisConnectionFailures {
     }
 
     /** @param names the bean names of the factories */
-    static UnsuitableRedisConnectionException ambiguous(String mode, List<String> names) {
+    static SyncConfigurationException ambiguous(String mode, List<String> names) {
         return failure(
                 mode,
                 "there are several beans of type LettuceConnectionFactory: " + String.join(", ", names) + ".",
@@ -53,8 +53,8 @@ final class RedisConnectionFailures {
                         : REDIS_BUILDER_EXAMPLE + ".build().");
     }
 
-    private static UnsuitableRedisConnectionException failure(String mode, String description, String action) {
-        return new UnsuitableRedisConnectionException(
+    private static SyncConfigurationException failure(String mode, String description, String action) {
+        return new SyncConfigurationException(
                 "sync.mode is '" + mode + "', but " + description, action + customBackendAction(mode));
     }
 }

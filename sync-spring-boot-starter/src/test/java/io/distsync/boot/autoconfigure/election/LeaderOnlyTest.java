@@ -14,8 +14,8 @@ import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLeadership;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.autoconfigure.ControllableBackend;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.election.RevocationReason;
 import io.distsync.lease.FencingToken;
@@ -283,7 +283,7 @@ class LeaderOnlyTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncMethodException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("The @LeaderOnly method")
                         .hasMessageContaining(bean.getSimpleName() + ".run()"));
     }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncLocked;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class InvalidJobTest {
             """)
     void invalidAttributeNamesTheMethod(String first, String second, String problem) {
         assertThatThrownBy(() -> applications.start(Configured.class, first, second))
-                .isInstanceOf(InvalidSyncMethodException.class)
+                .isInstanceOf(SyncConfigurationException.class)
                 .hasMessageContainingAll("Configured.run()", problem);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.boot.SyncJob;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.job.JobStatus;
 import io.distsync.testsupport.tier.SlowTest;
 import java.time.Clock;
@@ -47,7 +47,7 @@ class SchedulerZoneTest {
     @ValueSource(booleans = {true, false})
     void jobWhoseDueTimesDifferFailsTheStart(boolean enablesScheduling) {
         assertThatThrownBy(() -> jobsOfStart(OTHER_ZONE, enablesScheduling))
-                .isInstanceOfSatisfying(InvalidSyncMethodException.class, failure -> {
+                .isInstanceOfSatisfying(SyncConfigurationException.class, failure -> {
                     assertThat(failure).hasMessageContaining("Jobs.daily()");
                     assertThat(failure.action()).contains("sync.jobs.zone=" + OTHER_ZONE);
                 });

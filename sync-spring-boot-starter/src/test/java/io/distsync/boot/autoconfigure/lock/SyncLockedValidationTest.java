@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.boot.OnBusy;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,7 +65,7 @@ class SyncLockedValidationTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncMethodException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("@SyncLocked method " + type.getName() + ".run(")
                         .hasMessageContaining(
                                 type.getDeclaredConstructor().newInstance().get()));
@@ -78,7 +78,7 @@ class SyncLockedValidationTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncMethodException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("HiddenJob.hidden()"));
     }
 
@@ -89,7 +89,7 @@ class SyncLockedValidationTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncMethodException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("UnknownJob.hidden()"));
     }
 

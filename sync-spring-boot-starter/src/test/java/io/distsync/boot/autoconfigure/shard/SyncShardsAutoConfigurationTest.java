@@ -12,10 +12,10 @@ import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncLocked;
 import io.distsync.boot.SyncLockedGrants;
 import io.distsync.boot.SyncShardGroups;
-import io.distsync.boot.autoconfigure.InvalidSyncMethodException;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeters;
 import io.distsync.error.StaleTokenException;
@@ -217,7 +217,10 @@ class SyncShardsAutoConfigurationTest {
     void invalidMethodFailsStartup(Class<?> bean) {
         runner.withPropertyValues(COUNT)
                 .withBean(bean)
-                .run(context ->
-                        assertThat(context).getFailure().hasRootCauseInstanceOf(InvalidSyncMethodException.class));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(SyncConfigurationException.class)
+                        .hasMessageStartingWith("The @EachShard method"));
     }
 }

@@ -7,11 +7,10 @@ import io.distsync.SyncService;
 import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.Room;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.TopicTypeMismatchException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -169,7 +168,7 @@ class InjectionTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncTopicException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("parameter 0 of the constructor of " + RoomConsumer.class.getName())
                         .hasMessageContaining(Room.class.getName()));
     }
@@ -180,7 +179,7 @@ class InjectionTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncTopicException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("field 'sync'"));
     }
 
@@ -190,7 +189,7 @@ class InjectionTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(TopicTypeMismatchException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("'app_state'")
                         .hasMessageContaining(AppState.class.getName())
                         .hasMessageContaining(ConflictingState.class.getName()));

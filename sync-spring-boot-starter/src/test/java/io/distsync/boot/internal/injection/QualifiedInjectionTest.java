@@ -7,12 +7,11 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.Room;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
-import io.distsync.boot.autoconfigure.TopicTypeMismatchException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
@@ -98,7 +97,7 @@ class QualifiedInjectionTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncTopicException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("parameter 0 of the constructor of " + Unqualified.class.getName())
                         .hasMessageContaining("[attic, cellar, lobby]"));
     }
@@ -109,7 +108,7 @@ class QualifiedInjectionTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(TopicTypeMismatchException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining(Room.class.getName())
                         .hasMessageContaining(AppState.class.getName()));
     }

@@ -9,10 +9,10 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.kafka.KafkaSyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.boot.autoconfigure.InvalidSyncTopicException;
 import io.distsync.boot.autoconfigure.LibraryThreads;
 import io.distsync.boot.autoconfigure.Room;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.declared.Declared;
 import io.distsync.boot.autoconfigure.misnamed.Misnamed;
 import io.distsync.boot.internal.redis.DerivedRedisClient;
@@ -336,7 +336,7 @@ class KafkaModeTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(InvalidSyncTopicException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("Invalid topic name in @SyncTopic on " + Misnamed.class.getName()));
     }
 

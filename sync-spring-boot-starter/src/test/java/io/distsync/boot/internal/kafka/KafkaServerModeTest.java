@@ -10,10 +10,10 @@ import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.boot.autoconfigure.AppState;
-import io.distsync.boot.autoconfigure.KafkaTopicRefusedException;
 import io.distsync.boot.autoconfigure.LibraryThreads;
 import io.distsync.boot.autoconfigure.Room;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.declared.Declared;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
@@ -272,7 +272,10 @@ class KafkaServerModeTest {
         create("compacted.stream_shared", Map.of("cleanup.policy", "compact"));
         on(kafka)
                 .withPropertyValues("sync.prefix=compacted.")
-                .run(context -> assertThat(context).getFailure().isInstanceOf(KafkaTopicRefusedException.class));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(SyncConfigurationException.class)
+                        .hasMessageContaining("a Kafka topic failed validation"));
 
         startAndExpectFailure("--sync.prefix=compacted.");
 

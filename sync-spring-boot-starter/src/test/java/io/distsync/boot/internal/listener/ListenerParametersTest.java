@@ -12,7 +12,7 @@ import io.distsync.boot.Previous;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncListenerErrorHandler;
 import io.distsync.boot.autoconfigure.AppState;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -247,7 +247,7 @@ class ListenerParametersTest extends AbstractSyncListenerTest {
                 .forEach((bean, problem) -> runner.withBean(bean)
                         .run(context -> assertThat(context)
                                 .getFailure()
-                                .isInstanceOf(InvalidSyncListenerException.class)
+                                .isInstanceOf(SyncConfigurationException.class)
                                 .hasMessageContaining(problem)));
     }
 }

@@ -16,7 +16,7 @@ import io.distsync.boot.OnBusy;
 import io.distsync.boot.Previous;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncShardGroups;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.election.Candidacy;
@@ -241,7 +241,7 @@ class ListenerTakeOverTest extends AbstractSyncListenerTest {
         node.withBean(LaterOnLeader.class)
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .isInstanceOf(InvalidSyncListenerException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining("would miss the changes between two leaders"));
     }
 }

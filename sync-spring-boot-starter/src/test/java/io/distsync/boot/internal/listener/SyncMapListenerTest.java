@@ -12,7 +12,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.Change;
 import io.distsync.boot.ErrorHandling;
 import io.distsync.boot.SyncListener;
-import io.distsync.boot.autoconfigure.InvalidSyncListenerException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;
@@ -325,7 +325,7 @@ class SyncMapListenerTest extends AbstractSyncListenerTest {
                         runner.withBean(Primitive.class))
                 .forEach((problem, application) -> application.run(context -> assertThat(context)
                         .getFailure()
-                        .isInstanceOf(InvalidSyncListenerException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContaining(problem)));
     }
 }

@@ -7,7 +7,7 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
-import io.distsync.boot.autoconfigure.UnsuitableRedisConnectionException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.testsupport.net.Certificate;
 import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
@@ -97,7 +97,7 @@ class OtherRedisClientsTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .isInstanceOf(UnsuitableRedisConnectionException.class)
+                        .isInstanceOf(SyncConfigurationException.class)
                         .hasMessageContainingAll("spring.data.redis.* names no server", "'redisson'"));
     }
 
