@@ -1,5 +1,6 @@
 package io.distsync.boot.web;
 
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.boot.web.Logins.Login;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.log.LogEvent;
@@ -19,13 +20,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * The open streams of an application. They end in the first phase of the shutdown, because the web server would wait for them in a
  * later one.
  */
-final class OpenStreams implements SmartLifecycle, AutoCloseable {
+final class OpenStreams extends AbstractLifecycle implements AutoCloseable {
 
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
@@ -49,10 +49,10 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ticking = new AtomicBoolean();
     private final LogLimiter logLimiter = new LogLimiter();
-    private volatile boolean running;
     private volatile boolean stopped;
 
     OpenStreams(Duration keepAlive, Duration maxAge, Scheduler timer) {
+        super(DEFAULT_PHASE);
         this.keepAlive = keepAlive;
         this.maxAge = maxAge;
         this.timer = timer;
@@ -101,19 +101,14 @@ final class OpenStreams implements SmartLifecycle, AutoCloseable {
     @Override
     public void start() {
         stopped = false;
-        running = true;
+        setRunning(true);
     }
 
     @Override
     public void stop() {
         stopped = true;
-        running = false;
+        setRunning(false);
         open.forEach(Stream::end);
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
     }
 
     @Override

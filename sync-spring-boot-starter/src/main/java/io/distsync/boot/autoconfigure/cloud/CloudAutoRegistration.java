@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.cloud;
 
 import io.distsync.boot.autoconfigure.registry.RegistrationParticipant;
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.registry.ServiceInstance;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
@@ -9,7 +10,6 @@ import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.core.GenericTypeResolver;
 
 /**
@@ -17,20 +17,21 @@ import org.springframework.core.GenericTypeResolver;
  * {@code AbstractAutoServiceRegistration}. That class is not reused, because it requires a web server on the class
  * path.
  */
-final class CloudAutoRegistration implements AutoServiceRegistration, RegistrationParticipant, SmartLifecycle {
+final class CloudAutoRegistration extends AbstractLifecycle
+        implements AutoServiceRegistration, RegistrationParticipant {
 
     /** Starts after the application has registered and before it joins elections. */
-    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 384;
+    private static final int PHASE = DEFAULT_PHASE - 384;
 
     private final CloudRegistration registration;
     private final ObjectProvider<RegistrationLifecycle<?>> lifecycles;
     private final ApplicationEventPublisher events;
-    private volatile boolean running;
 
     CloudAutoRegistration(
             CloudRegistration registration,
             ObjectProvider<RegistrationLifecycle<?>> lifecycles,
             ApplicationEventPublisher events) {
+        super(PHASE);
         this.registration = registration;
         this.lifecycles = lifecycles;
         this.events = events;
@@ -45,7 +46,7 @@ final class CloudAutoRegistration implements AutoServiceRegistration, Registrati
         registration.registered();
         forEachLifecycle(each -> each.postProcessAfterStartRegister(registration));
         events.publishEvent(new InstanceRegisteredEvent<>(this, registration));
-        running = true;
+        setRunning(true);
     }
 
     @Override
@@ -83,21 +84,6 @@ final class CloudAutoRegistration implements AutoServiceRegistration, Registrati
     @Override
     public void start() {
         events.publishEvent(new InstanceRegisteredEvent<>(this, registration));
-        running = true;
-    }
-
-    @Override
-    public void stop() {
-        running = false;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public int getPhase() {
-        return PHASE;
+        setRunning(true);
     }
 }

@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.event;
 
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.StoreResetListener;
@@ -25,16 +26,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Starts the {@link Projection} and {@link EventHandler} beans after all beans exist, so database migrations have run. Stops all consumers and
  * subscriptions of the {@link EventStore} beans before the container destroys any bean, and continues them on a restart.
  */
-final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, DisposableBean, StoreResetListener {
+final class ProjectionLifecycle extends AbstractLifecycle
+        implements BackgroundWork, DisposableBean, StoreResetListener {
 
     /** Precedes the web server, whose requests may wait for a projection. */
-    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
+    private static final int PHASE = DEFAULT_PHASE - 3072;
 
     private static final Duration RESET_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RESET_POLL = Duration.ofMillis(1);
@@ -43,7 +44,6 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
     private final ObjectProvider<SyncElections> elections;
     private final List<EventProcessing> work;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private volatile boolean running;
 
     /** @param ownBeans the event stores and projections of this context. A parent context stops its own */
     ProjectionLifecycle(
@@ -51,6 +51,7 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
             ObjectProvider<SyncElections> elections,
             Readiness readiness,
             Stream<?> ownBeans) {
+        super(PHASE);
         readiness.whenReadyOrTimedOut(() -> ready.complete(null));
         this.projections = projections;
         this.elections = elections;
@@ -76,7 +77,7 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
                 consumer.start(elections.getObject());
             }
         }
-        running = true;
+        setRunning(true);
     }
 
     void beginShutdown() {
@@ -112,24 +113,14 @@ final class ProjectionLifecycle implements SmartLifecycle, BackgroundWork, Dispo
     }
 
     private CompletableFuture<Void> suspend() {
-        running = false;
+        setRunning(false);
         return CompletableFuture.allOf(
                 work.stream().map(EventProcessing::suspend).toArray(CompletableFuture[]::new));
     }
 
     @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
     public boolean isPauseable() {
         return false;
-    }
-
-    @Override
-    public int getPhase() {
-        return PHASE;
     }
 
     @Override

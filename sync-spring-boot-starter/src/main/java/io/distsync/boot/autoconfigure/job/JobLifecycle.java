@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure.job;
 
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.internal.concurrent.ShutdownDeadline;
@@ -9,7 +10,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -18,20 +18,21 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * Lets jobs run while the context runs. Scheduled runs wait for {@link Readiness}, but a runner can trigger a job. This
  * bean stops before the web server and the shard groups, so a running job keeps everything that it uses.
  */
-final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationListener<ApplicationContextEvent> {
+final class JobLifecycle extends AbstractLifecycle
+        implements BackgroundWork, ApplicationListener<ApplicationContextEvent> {
 
-    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 128;
+    private static final int PHASE = DEFAULT_PHASE - 128;
 
     private final SyncJobs jobs;
     private final ApplicationContext context;
     private final Readiness readiness;
     private final boolean enabled;
-    private volatile boolean running;
     private boolean refreshed;
     private boolean accepting;
     private CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
 
     JobLifecycle(SyncJobs jobs, ApplicationContext context, Readiness readiness, boolean enabled) {
+        super(PHASE);
         this.jobs = jobs;
         this.context = context;
         this.readiness = readiness;
@@ -40,7 +41,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
 
     @Override
     public synchronized void start() {
-        running = true;
+        setRunning(true);
         if (enabled && refreshed) {
             accepting = true;
             admit();
@@ -72,7 +73,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
         if (event instanceof ContextRefreshedEvent) {
             refreshed = true;
             readiness.whenReadyOrTimedOut(this::admit);
-            if (running) {
+            if (isRunning()) {
                 start();
             }
         } else if (event instanceof ContextClosedEvent) { // Earlier phases can take long to stop.
@@ -89,7 +90,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
 
     @Override
     public void stop(Runnable callback) {
-        running = false;
+        setRunning(false);
         CompletableFuture<?> drained = drain();
         if (CurrentRun.get() != null) { // A job that closes the application would wait for itself.
             callback.run();
@@ -108,17 +109,7 @@ final class JobLifecycle implements SmartLifecycle, BackgroundWork, ApplicationL
     }
 
     @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
     public boolean supportsAsyncExecution() {
         return false;
-    }
-
-    @Override
-    public int getPhase() {
-        return PHASE;
     }
 }

@@ -1,20 +1,23 @@
 package io.distsync.boot.autoconfigure.lock;
 
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.boot.internal.method.RunningWork;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.lock.LockGrant;
 import java.util.concurrent.CompletableFuture;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * Delays the shutdown until locked work has ended, so that it does not outlive its beans. Spring waits only for work on
  * its own thread pools. This bean has their phase, so both waits share one timeout.
  */
-final class LockLifecycle implements SmartLifecycle {
+final class LockLifecycle extends AbstractLifecycle {
 
     private final RunningWork work = new RunningWork();
-    private volatile boolean running;
+
+    LockLifecycle() {
+        super(ExecutorConfigurationSupport.DEFAULT_PHASE);
+    }
 
     /** Delays the shutdown until the future completes. The future must not fail. */
     void awaitAtShutdown(CompletableFuture<?> ended) {
@@ -35,35 +38,15 @@ final class LockLifecycle implements SmartLifecycle {
     }
 
     @Override
-    public void start() {
-        running = true;
-    }
-
-    @Override
-    public void stop() {
-        running = false;
-    }
-
-    @Override
     public void stop(Runnable callback) {
         stop();
         work.forgetOwn();
         ShutdownDeadline.whenOver(work.whenEnded(), () -> true, callback);
     }
 
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
     /** Returns {@code false}, because the work may need an executor that is paused. */
     @Override
     public boolean isPauseable() {
         return false;
-    }
-
-    @Override
-    public int getPhase() {
-        return ExecutorConfigurationSupport.DEFAULT_PHASE;
     }
 }

@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure.registry;
 
 import io.distsync.boot.SyncOwnRegistration;
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -14,7 +15,6 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Keeps the application registered while its context runs.
@@ -23,17 +23,16 @@ import org.springframework.context.SmartLifecycle;
  * server's graceful shutdown (phase {@code DEFAULT_PHASE - 1024}) starts to reject requests. It removes the instance on
  * bean destruction, after the last request and before the registry and the service close.
  */
-final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, DisposableBean {
+final class OwnRegistration extends AbstractLifecycle implements SyncOwnRegistration, DisposableBean {
 
     /* Threads. The container never calls start and stop concurrently. Other threads only read. */
 
-    static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 512;
+    static final int PHASE = DEFAULT_PHASE - 512;
 
     private final Supplier<ServiceInstance> instance;
     private final Function<ServiceInstance, Registration> register;
     private final Supplier<RegistrationParticipant> participant;
     private volatile @Nullable Registration registration;
-    private volatile boolean running;
 
     /**
      * Creates the lifecycle bean.
@@ -45,6 +44,7 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
             Supplier<ServiceInstance> instance,
             Function<ServiceInstance, Registration> register,
             Supplier<RegistrationParticipant> participant) {
+        super(PHASE);
         this.instance = instance;
         this.register = register;
         this.participant = participant;
@@ -63,14 +63,14 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
     public void start() {
         destroy(); // Close the registration from before a restart, because the port may have changed.
         participant.get().register(instance.get(), described -> registration = register.apply(described));
-        running = true;
+        setRunning(true);
         onReadinessChange(); // It may have changed during the registration.
     }
 
     /** Writes the instance again if its status differs. Waits briefly, so that an application is usually listed once it is ready. */
     void onReadinessChange() {
         Registration existing = registration;
-        if (running && existing != null) {
+        if (isRunning() && existing != null) {
             CompletableFuture<?> written =
                     existing.updateAsync(UnaryOperator.identity()).exceptionally(failure -> null);
             if (EventLoops.mayBlock() && existing.status() == RegistrationStatus.REGISTERED) {
@@ -81,7 +81,7 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
 
     @Override
     public void stop() {
-        running = false;
+        setRunning(false);
         participant.get().drain(() -> ShutdownDeadline.callStore(current()::drain));
     }
 
@@ -91,15 +91,5 @@ final class OwnRegistration implements SyncOwnRegistration, SmartLifecycle, Disp
         if (existing != null) {
             existing.close();
         }
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public int getPhase() {
-        return PHASE;
     }
 }

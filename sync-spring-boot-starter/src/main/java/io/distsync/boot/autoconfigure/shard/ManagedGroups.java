@@ -4,6 +4,7 @@ import io.distsync.Topic;
 import io.distsync.boot.SyncShardGroups;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.method.ThreadStack;
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.boot.internal.BackgroundWork;
 import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.JobCall;
@@ -29,25 +30,24 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Joins the configured groups while the context runs. This bean starts after the web server and the registration, and
  * stops before them, so routed requests can always reach an owner.
  */
-final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableBean {
+final class ManagedGroups extends AbstractLifecycle implements BackgroundWork, DisposableBean {
 
     /* Threads. The container calls start and stop. Each group stops on its own short-lived thread. */
 
-    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 256;
+    private static final int PHASE = DEFAULT_PHASE - 256;
 
     private final SyncShardsProperties properties;
     private final BeanFactory beans;
     private final Map<String, ManagedGroup> groups = new TreeMap<>();
     private final ThreadStack<Shard> currentShards = new ThreadStack<>();
-    private volatile boolean running;
 
     ManagedGroups(ObjectProvider<SyncShards> shards, SyncShardsProperties properties, BeanFactory beans) {
+        super(PHASE);
         this.properties = properties;
         this.beans = beans;
         properties.groups().forEach((name, group) -> {
@@ -127,7 +127,7 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
     /** Resolves the listeners only now, because they may depend on this bean. */
     @Override
     public void start() {
-        running = true;
+        setRunning(true);
         properties.groups().forEach((name, group) -> {
             ShardListener listener = group.listener() == null
                     ? new ShardListener() {}
@@ -157,7 +157,7 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
 
     @Override
     public void stop() {
-        running = false;
+        setRunning(false);
         CompletableFuture.allOf(groups.values().stream()
                         .map(group -> ShutdownDeadline.fork("distsync-shards-stop", group::stop))
                         .toArray(CompletableFuture[]::new))
@@ -179,15 +179,5 @@ final class ManagedGroups implements SmartLifecycle, BackgroundWork, DisposableB
     @Override
     public void destroy() {
         groups.values().forEach(ManagedGroup::destroy);
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public int getPhase() {
-        return PHASE;
     }
 }

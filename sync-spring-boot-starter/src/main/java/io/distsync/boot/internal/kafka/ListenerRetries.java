@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.kafka;
 
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.internal.log.LogEvent;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +13,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
@@ -30,7 +30,10 @@ import org.springframework.util.backoff.ExponentialBackOff;
  * adapter needs, and on the consumer threads that have used one. The exception does not decide,
  * because a transaction can fail before and after the adapter.
  */
-public final class ListenerRetries implements SmartLifecycle {
+public final class ListenerRetries extends AbstractLifecycle {
+
+    /** The containers exist by this phase, and start in a later one. */
+    private static final int PHASE = Integer.MIN_VALUE;
 
     private static final Logger log = LoggerFactory.getLogger(ListenerRetries.class);
 
@@ -43,9 +46,9 @@ public final class ListenerRetries implements SmartLifecycle {
 
     private final Iterable<KafkaListenerEndpointRegistry> registries;
     private final Set<MessageListenerContainer> installed = Collections.newSetFromMap(new WeakHashMap<>());
-    private volatile boolean running;
 
     ListenerRetries(Iterable<KafkaListenerEndpointRegistry> registries) {
+        super(PHASE);
         this.registries = registries;
     }
 
@@ -73,7 +76,7 @@ public final class ListenerRetries implements SmartLifecycle {
     @Override
     public void start() {
         registries.forEach(registry -> registry.getListenerContainers().forEach(this::install));
-        running = true;
+        setRunning(true);
     }
 
     private void install(MessageListenerContainer candidate) {
@@ -102,22 +105,6 @@ public final class ListenerRetries implements SmartLifecycle {
         BackOffExecution unlimited = pauses.start();
         BackOffExecution usual = SeekUtils.DEFAULT_BACK_OFF.start();
         return () -> (UNLIMITED.get() ? unlimited : usual).nextBackOff();
-    }
-
-    @Override
-    public void stop() {
-        running = false;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    /** The containers exist by now, and start in a later phase. */
-    @Override
-    public int getPhase() {
-        return Integer.MIN_VALUE;
     }
 
     /** Decides anew after each attempt, and logs the cause, which Spring Kafka does only when it gives up. */

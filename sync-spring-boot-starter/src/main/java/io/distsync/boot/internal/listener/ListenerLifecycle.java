@@ -1,11 +1,11 @@
 package io.distsync.boot.internal.listener;
 
+import io.distsync.boot.internal.AbstractLifecycle;
 import io.distsync.boot.internal.load.AwaitedLoad;
 import io.distsync.internal.concurrent.ShutdownDeadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.springframework.context.SmartLifecycle;
 
 /**
  * Starts and stops the listeners with the context.
@@ -18,14 +18,14 @@ import org.springframework.context.SmartLifecycle;
  * current state. This class does not stop the service. The container closes the service after every bean that depends
  * on it.
  */
-public final class ListenerLifecycle implements SmartLifecycle, AwaitedLoad.Source {
+public final class ListenerLifecycle extends AbstractLifecycle implements AwaitedLoad.Source {
 
-    public static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 3072;
+    public static final int PHASE = DEFAULT_PHASE - 3072;
 
     private final ListenerRegistry listeners;
-    private volatile boolean running;
 
     ListenerLifecycle(ListenerRegistry listeners) {
+        super(PHASE);
         this.listeners = listeners;
     }
 
@@ -40,7 +40,7 @@ public final class ListenerLifecycle implements SmartLifecycle, AwaitedLoad.Sour
 
     @Override
     public void start() {
-        running = true;
+        setRunning(true);
         listeners.startAll(listeners.localContainers().stream()
                 .filter(ListenerContainer::autoStartup)
                 .toList());
@@ -52,27 +52,17 @@ public final class ListenerLifecycle implements SmartLifecycle, AwaitedLoad.Sour
         List<ListenerContainer<?>> all = new ArrayList<>(listeners.localContainers());
         all.forEach(ListenerContainer::mute);
         all.forEach(ListenerContainer::stop);
-        running = false;
+        setRunning(false);
     }
 
     /** Stops the listeners on a separate thread, so that a blocked listener cannot delay shutdown indefinitely. */
     @Override
     public void stop(Runnable callback) {
         if (listeners.localContainers().isEmpty()) {
-            running = false;
+            setRunning(false);
             callback.run();
             return;
         }
         ShutdownDeadline.whenOver(ShutdownDeadline.fork("distsync-listeners-stop", this::stop), () -> true, callback);
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public int getPhase() {
-        return PHASE;
     }
 }
