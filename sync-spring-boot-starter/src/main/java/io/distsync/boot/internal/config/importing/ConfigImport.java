@@ -1,9 +1,9 @@
 package io.distsync.boot.internal.config.importing;
 
+import static io.distsync.boot.internal.config.importing.SnapshotChoice.isStored;
+
 import io.distsync.SyncService;
-import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
-import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.config.document.DocumentSources;
@@ -23,18 +23,13 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
-import io.distsync.internal.text.TopicName;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,27 +41,22 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.StringUtils;
 
 /**
- * Chooses the snapshot with which the application starts. Only the starting thread changes its fields. The class is long
- * because each phase of the start may revise the choice of the previous one.
+ * Leads the import through the phases of the start, each of which may revise the snapshot of the previous one. Only the
+ * starting thread changes its fields.
  */
 public final class ConfigImport {
 
     private static final Logger log = LoggerFactory.getLogger(ConfigImport.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final String SETTINGS = "sync.config";
-    private static final String MAX_VERSIONS = SETTINGS + ".max-versions";
-
-    /** Part of the stored format of {@link SyncConfig}. */
-    private static final String TOPIC_PREFIX = "config:";
 
     private final StartupBackend startup;
     private final SyncConfigProperties properties;
     private final String application;
     private final boolean optional;
-    private final @Nullable Codec codec;
     private final DocumentSources sources;
     private final EarlyReads earlyReads;
     private final Optional<StartupRestore> restore;
+    private final SnapshotChoice choice;
+    private final StoreReader reader;
     private ConfigSnapshot loaded;
     private @Nullable LogLevels logLevels;
     private @Nullable String skipReason;
@@ -84,13 +74,12 @@ public final class ConfigImport {
         String name = marker.location().getNonPrefixedValue(DocumentSources.PREFIX);
         String[] active = environment.getActiveProfiles();
         this.startup = startup;
-        this.properties = binder.bindOrCreate(SETTINGS, SyncConfigProperties.class);
+        this.properties = binder.bindOrCreate("sync.config", SyncConfigProperties.class);
         this.application = name.isEmpty() ? environment.getProperty("spring.application.name", "application") : name;
         this.optional = marker.location().isOptional()
                 || binder.bind("spring.config.on-not-found", ConfigDataNotFoundAction.class)
                                 .orElse(null)
                         == ConfigDataNotFoundAction.IGNORE;
-        this.codec = codec;
         this.earlyReads = marker.earlyReads();
         this.restore = StartupRestore.of(environment);
         this.sources = new DocumentSources(
@@ -102,12 +91,9 @@ public final class ConfigImport {
                 KeyRule.of(properties.prefixes().isEmpty() ? List.of("") : properties.prefixes()),
                 ConfigSnapshot.empty(List.of(active.length > 0 ? active : environment.getDefaultProfiles())));
         this.loaded = sources.installed();
-        if (!sources.profiles().containsAll(properties.maxVersions().keySet())) {
-            throw new InvalidSyncPropertyException(
-                    MAX_VERSIONS,
-                    properties.maxVersions().keySet(),
-                    "must only name the profiles " + sources.profiles());
-        }
+        this.choice = new SnapshotChoice(application, sources.profiles(), properties.maxVersions(), optional);
+        this.reader =
+                new StoreReader(startup, application, sources.profiles(), codec, properties.importTimeout(), optional);
     }
 
     public String application() {
@@ -141,18 +127,10 @@ public final class ConfigImport {
 
     /** Rejects the versions that the operator has excluded on this node. */
     void checkVersions(ConfigSnapshot snapshot) {
-        List<String> problems = versionProblems(snapshot);
+        List<String> problems = choice.versionProblems(snapshot);
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(problems);
         }
-    }
-
-    private List<String> versionProblems(ConfigSnapshot snapshot) {
-        return snapshot.documents().stream()
-                .filter(document ->
-                        document.version() > properties.maxVersions().getOrDefault(document.profile(), Long.MAX_VALUE))
-                .map(document -> document + " exceeds " + MAX_VERSIONS + " of this node")
-                .toList();
     }
 
     /**
@@ -162,11 +140,11 @@ public final class ConfigImport {
      */
     void load(ConfigurableEnvironment environment) {
         EarlyChecks checks = new EarlyChecks(sources, new Preview(environment, List.of()));
-        Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, checks::problems);
+        Function<SyncConfig, ConfigSnapshot> query = config -> choice.newest(config, checks::problems);
         try {
             loaded = restore.filter(requested -> !startup.hasCompleteRestore())
-                    .flatMap(pending -> pending.read(topic(), backend -> read(backend, TIMEOUT, reader)))
-                    .orElseGet(() -> read(reader));
+                    .flatMap(pending -> reader.fromBackup(pending, query))
+                    .orElseGet(() -> read(query));
         } catch (ImportException e) {
             if (startup.readsOffline()) {
                 throw e;
@@ -255,12 +233,9 @@ public final class ConfigImport {
         }
         ConfigSnapshot early = sources.installed();
         List<String> ignored = new ArrayList<>(sources.ignoredKeys(early));
-        Function<SyncConfig, ConfigSnapshot> reader = config -> newest(config, problemsOf(binder));
+        Function<SyncConfig, ConfigSnapshot> query = config -> choice.newest(config, problemsOf(binder));
         try {
-            startWith(
-                    store instanceof SyncService service
-                            ? read(service, reader)
-                            : read((SyncBackend) store, timeout(), reader));
+            startWith(reader.fromBean(store, query));
             caughtUp = true;
             unreachable = false;
             skipReason = null;
@@ -289,7 +264,7 @@ public final class ConfigImport {
             throw new ImportException(
                     "Could not import the configuration of '" + application + "'",
                     "Declare the store's bean in a static @Bean method that needs none of these keys, and set the keys of conditions in local files. If the bean connects to Redis, spring.data.redis.* must name the same server and database. To start without the stored values, set "
-                            + MAX_VERSIONS + ".PROFILE=0.",
+                            + SnapshotChoice.MAX_VERSIONS + ".PROFILE=0.",
                     new IllegalStateException(problem));
         }
         LogEvent.CONFIG_READ_EARLY
@@ -323,9 +298,9 @@ public final class ConfigImport {
     }
 
     private void fallBack(Function<ConfigSnapshot, List<String>> check) {
-        ConfigSnapshot valid = skipReason == null ? read(config -> newest(config, check)) : sources.installed();
-        if (skipReason != null && !causesNoProblem(check).test(valid)) {
-            valid = empty(); // The cache file has no history.
+        ConfigSnapshot valid = skipReason == null ? read(config -> choice.newest(config, check)) : sources.installed();
+        if (skipReason != null && !choice.causesNoProblem(check).test(valid)) {
+            valid = choice.empty(); // The cache file has no history.
         }
         if (!valid.equals(sources.installed())) {
             startWith(valid);
@@ -336,97 +311,20 @@ public final class ConfigImport {
         return snapshot -> binder.tryBind(snapshot).problems();
     }
 
-    /**
-     * Returns the newest snapshot without problems, or else the newest one that adds none to those of the local values. A
-     * bean that is never created may have problems in every version.
-     */
-    private ConfigSnapshot newest(SyncConfig config, Function<ConfigSnapshot, List<String>> check) {
-        ConfigSnapshot found = config.newest(
-                        sources.profiles(),
-                        snapshot -> versionProblems(snapshot).isEmpty()
-                                && check.apply(snapshot).isEmpty())
-                .or(() -> config.newest(sources.profiles(), causesNoProblem(check)))
-                .orElseGet(this::empty);
-        if (!isStored(found) && !optional && !properties.maxVersions().containsValue(0L)) {
-            requireEmptyStore(config.snapshot(sources.profiles()), check);
-        }
-        return found;
-    }
-
-    private Predicate<ConfigSnapshot> causesNoProblem(Function<ConfigSnapshot, List<String>> check) {
-        List<String> local = check.apply(empty());
-        return snapshot -> versionProblems(snapshot).isEmpty() && local.containsAll(check.apply(snapshot));
-    }
-
-    /** The history ends with the empty documents, but a mandatory import must not replace stored values with defaults. */
-    private void requireEmptyStore(ConfigSnapshot stored, Function<ConfigSnapshot, List<String>> check) {
-        List<String> problems = new ArrayList<>(versionProblems(stored));
-        problems.addAll(check.apply(stored));
-        if (isStored(stored) && !problems.isEmpty()) {
-            throw new ImportException(
-                    "The configuration of '" + application + "' is invalid with " + stored
-                            + ", and no earlier valid version is available",
-                    "Correct the properties in the store, or override them on the command line. To start a node without the stored values, set "
-                            + MAX_VERSIONS + ".PROFILE=0.",
-                    new InvalidConfigException(problems));
-        }
-    }
-
-    private static boolean isStored(ConfigSnapshot snapshot) {
-        return snapshot.documents().stream().anyMatch(document -> document.version() > 0);
-    }
-
-    private ConfigSnapshot empty() {
-        return ConfigSnapshot.empty(sources.profiles());
-    }
-
-    private Duration timeout() {
-        return Objects.requireNonNullElse(properties.importTimeout(), TIMEOUT);
-    }
-
-    private <R> R read(SyncBackend backend, Duration timeout, Function<SyncConfig, R> reader) {
-        try (SyncService service = SyncService.builder(backend)
-                .name("import")
-                .codec(Objects.requireNonNullElseGet(codec, Codec::json))
-                .timeout(timeout)
-                .shutdownGrace(Duration.ZERO)
-                .build()) {
-            return read(service, reader);
-        }
-    }
-
-    private <R> R read(SyncService service, Function<SyncConfig, R> reader) {
-        try (SyncConfig config = SyncConfig.builder(service, application).build()) {
-            StartupBackend.awaitResponse(
-                    () -> config.snapshot(sources.profiles()),
-                    service.timeout(),
-                    optional && !startup.readsOffline()
-                            ? () -> service.backend().read(topic(), Selection.none())
-                            : CompletableFuture::new);
-            return reader.apply(config);
-        }
-    }
-
-    private ConfigSnapshot read(Function<SyncConfig, ConfigSnapshot> reader) {
-        // The import timeout limits the wait for other processes, not the reading of a copy in memory.
-        Duration timeout = startup.readsOffline() ? TIMEOUT : timeout();
+    private ConfigSnapshot read(Function<SyncConfig, ConfigSnapshot> query) {
         try {
-            return startup.read(topic(), backend -> read(backend, timeout, reader));
+            return reader.fromProperties(query);
         } catch (SyncException | BeansException | UncheckedIOException e) {
             skipIfOptional(e);
             return cached();
         }
     }
 
-    private String topic() {
-        return TopicName.of(TOPIC_PREFIX, application);
-    }
-
     private ConfigSnapshot cached() {
         return cacheFile()
                 .flatMap(file -> file.read(sources.profiles()))
-                .filter(snapshot -> versionProblems(snapshot).isEmpty())
-                .orElseGet(this::empty);
+                .filter(snapshot -> choice.versionProblems(snapshot).isEmpty())
+                .orElseGet(choice::empty);
     }
 
     private static boolean isOutage(RuntimeException failure) {
