@@ -1,5 +1,8 @@
 package io.distsync.boot.autoconfigure;
 
+import io.distsync.internal.message.Text;
+import java.time.Duration;
+
 /** Thrown when a {@code sync.*} property has an invalid value. */
 public final class InvalidSyncPropertyException extends SyncConfigurationException {
 
@@ -18,6 +21,21 @@ public final class InvalidSyncPropertyException extends SyncConfigurationExcepti
                 property + " " + requirement + ", but is '" + value + "'",
                 "Change " + property + ": it " + requirement + ".");
         this.property = property;
+    }
+
+    /** Throws this exception unless the value is from {@code min} to {@code max}. */
+    public static void checkRange(String property, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw new InvalidSyncPropertyException(property, value, "must be from " + min + " to " + max);
+        }
+    }
+
+    /** Throws this exception unless the duration is from {@code min} to {@code max}. */
+    public static void checkRange(String property, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new InvalidSyncPropertyException(
+                    property, Text.of(value), "must be from " + Text.of(min) + " to " + Text.of(max));
+        }
     }
 
     /** Returns the full name of the property. */

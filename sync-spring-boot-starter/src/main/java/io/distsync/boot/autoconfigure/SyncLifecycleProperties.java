@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.internal.message.Text;
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -29,19 +30,10 @@ public record SyncLifecycleProperties(
 
     /** Validates the properties. */
     public SyncLifecycleProperties {
-        requireTimeout("readiness-timeout", readinessTimeout, Duration.ZERO);
-        requireTimeout("shutdown-timeout", shutdownTimeout, Duration.ofSeconds(5));
+        checkRange("sync.lifecycle.readiness-timeout", readinessTimeout, Duration.ZERO, MAX_TIMEOUT);
+        checkRange("sync.lifecycle.shutdown-timeout", shutdownTimeout, Duration.ofSeconds(5), MAX_TIMEOUT);
         SyncProperties.requireRange(
                 "sync.lifecycle.load-stall-timeout", loadStallTimeout, Duration.ZERO, Duration.ofDays(1));
         SyncProperties.requireRange("sync.lifecycle.load-wait", loadWait, Duration.ZERO, Duration.ofDays(1));
-    }
-
-    private static void requireTimeout(String setting, Duration value, Duration min) {
-        if (value.compareTo(min) < 0 || value.compareTo(MAX_TIMEOUT) > 0) {
-            throw new InvalidSyncPropertyException(
-                    "sync.lifecycle." + setting,
-                    Text.of(value),
-                    "must be from " + Text.of(min) + " to " + Text.of(MAX_TIMEOUT));
-        }
     }
 }

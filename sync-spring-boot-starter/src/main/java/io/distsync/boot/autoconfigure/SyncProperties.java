@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -184,7 +186,7 @@ public record SyncProperties(
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Listener {
             if (buffer != null) {
-                requireRange("sync.listener.buffer", buffer, 256, 1 << 20);
+                checkRange("sync.listener.buffer", buffer, 256, 1 << 20);
             }
         }
     }
@@ -229,7 +231,7 @@ public record SyncProperties(
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Metrics {
-            requireRange("sync.metrics.max-topics", maxTopics, 0, 10_000);
+            checkRange("sync.metrics.max-topics", maxTopics, 0, 10_000);
         }
     }
 
@@ -265,7 +267,7 @@ public record SyncProperties(
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Redis {
-            requireRange("sync.redis.replicas", replicas, 0, 100);
+            checkRange("sync.redis.replicas", replicas, 0, 100);
             requireRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
             requireRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
             if (sharded && !allowUndetectedFailovers) {
@@ -313,8 +315,8 @@ public record SyncProperties(
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Kafka {
             properties = Map.copyOf(properties);
-            requireRange("sync.kafka.partitions", partitions, 1, 10_000);
-            requireRange("sync.kafka.replication-factor", replicationFactor, 0, Short.MAX_VALUE);
+            checkRange("sync.kafka.partitions", partitions, 1, 10_000);
+            checkRange("sync.kafka.replication-factor", replicationFactor, 0, Short.MAX_VALUE);
             if (retention != null) {
                 requireRange("sync.kafka.retention", retention, Duration.ofMillis(1), Duration.ofDays(36_500));
             }
@@ -392,12 +394,6 @@ public record SyncProperties(
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new InvalidSyncPropertyException(
                     property, format(value), "must be from " + format(min) + " to " + format(max));
-        }
-    }
-
-    private static void requireRange(String property, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new InvalidSyncPropertyException(property, value, "must be from " + min + " to " + max);
         }
     }
 

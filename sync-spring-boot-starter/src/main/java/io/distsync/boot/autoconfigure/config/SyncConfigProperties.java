@@ -1,8 +1,9 @@
 package io.distsync.boot.autoconfigure.config;
 
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.internal.config.document.KeyRule;
-import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,15 +52,8 @@ public record SyncConfigProperties(
             }
         }
         if (importTimeout != null) {
-            requireRange("import-timeout", importTimeout, Duration.ofMillis(1));
+            checkRange(PREFIX + ".import-timeout", importTimeout, Duration.ofMillis(1), Duration.ofHours(1));
         }
-        requireRange("refresh-jitter", refreshJitter, Duration.ZERO);
-    }
-
-    private static void requireRange(String name, Duration value, Duration min) {
-        if (value.compareTo(min) < 0 || value.compareTo(Duration.ofHours(1)) > 0) {
-            throw new InvalidSyncPropertyException(
-                    PREFIX + "." + name, Text.of(value), "must be from " + Text.of(min) + " to 1 h");
-        }
+        checkRange(PREFIX + ".refresh-jitter", refreshJitter, Duration.ZERO, Duration.ofHours(1));
     }
 }

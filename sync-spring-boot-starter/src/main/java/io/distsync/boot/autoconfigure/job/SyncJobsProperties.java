@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.job;
 
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
@@ -46,14 +48,11 @@ public record SyncJobsProperties(
                     namespace,
                     "must have 1 to " + MAX_NAMESPACE_LENGTH + " of the characters A-Z a-z 0-9 . _ - : /");
         }
-        if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
-            throw new InvalidSyncPropertyException(
-                    "sync.jobs.concurrency", concurrency, "must be from 1 to " + MAX_CONCURRENCY);
-        }
-        requireDuration("lease", lease, Duration.ofMillis(100));
-        requireDuration("max-clock-skew", maxClockSkew, Duration.ofSeconds(1));
+        checkRange("sync.jobs.concurrency", concurrency, 1, MAX_CONCURRENCY);
+        checkRange("sync.jobs.lease", lease, Duration.ofMillis(100), Limits.MAX_LEASE);
+        checkRange("sync.jobs.max-clock-skew", maxClockSkew, Duration.ofSeconds(1), Limits.MAX_LEASE);
         if (stopTimeout != null) {
-            requireDuration("stop-timeout", stopTimeout, Duration.ZERO);
+            checkRange("sync.jobs.stop-timeout", stopTimeout, Duration.ZERO, Limits.MAX_LEASE);
         }
     }
 
@@ -69,14 +68,5 @@ public record SyncJobsProperties(
                     "must be shorter than spring.lifecycle.timeout-per-shutdown-phase (" + Text.of(phaseTimeout) + ")");
         }
         return stopTimeout;
-    }
-
-    private static void requireDuration(String setting, Duration value, Duration min) {
-        if (value.compareTo(min) < 0 || value.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new InvalidSyncPropertyException(
-                    "sync.jobs." + setting,
-                    Text.of(value),
-                    "must be from " + Text.of(min) + " to " + Text.of(Limits.MAX_LEASE));
-        }
     }
 }

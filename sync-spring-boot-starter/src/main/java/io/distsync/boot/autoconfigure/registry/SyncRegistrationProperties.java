@@ -1,5 +1,7 @@
 package io.distsync.boot.autoconfigure.registry;
 
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.registry.HealthCheck;
 import io.distsync.registry.ServiceInstance;
@@ -51,7 +53,7 @@ public record SyncRegistrationProperties(
         requireKey("sync.registry.id", id);
         requireText("sync.registry.host", host);
         if (port != null) {
-            requireRange("sync.registry.port", port, MAX_PORT);
+            checkRange("sync.registry.port", port, 0, MAX_PORT);
         }
         zone = merge("zone", zone, metadata);
         pool = merge("pool", pool, metadata);
@@ -61,7 +63,7 @@ public record SyncRegistrationProperties(
             weight = stated.matches("\\d{1,3}|1000") ? Integer.parseInt(stated) : 1;
         }
         others.remove("weight", weight.toString()); // The entry would outlast a change of the weight.
-        requireRange("sync.registry.weight", weight, ServiceInstance.MAX_WEIGHT);
+        checkRange("sync.registry.weight", weight, 0, ServiceInstance.MAX_WEIGHT);
         metadata = Map.copyOf(others);
         requireSize(metadata);
     }
@@ -133,12 +135,6 @@ public record SyncRegistrationProperties(
                     "sync.registry.metadata",
                     size + " characters",
                     "must have at most " + SyncRegistry.MAX_METADATA + " characters, keys included");
-        }
-    }
-
-    private static void requireRange(String property, int value, int max) {
-        if (value < 0 || value > max) {
-            throw new InvalidSyncPropertyException(property, value, "must be from 0 to " + max);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure.shard;
 
-import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.internal.message.Text;
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import io.distsync.shard.ShardOptions;
 import io.distsync.shard.SyncShards;
 import io.distsync.version.Limits;
@@ -32,15 +32,15 @@ public record SyncShardsProperties(
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
 
     public SyncShardsProperties {
-        requireDuration("lease", lease, MIN_TIMEOUT);
-        requireDuration("stop-timeout", stopTimeout, MIN_TIMEOUT);
-        requireDuration("settle-time", settleTime, Duration.ZERO);
-        requireDuration("restart-delay", restartDelay, Duration.ZERO);
+        checkRange("sync.shards.lease", lease, MIN_TIMEOUT, Limits.MAX_LEASE);
+        checkRange("sync.shards.stop-timeout", stopTimeout, MIN_TIMEOUT, Limits.MAX_LEASE);
+        checkRange("sync.shards.settle-time", settleTime, Duration.ZERO, Limits.MAX_LEASE);
+        checkRange("sync.shards.restart-delay", restartDelay, Duration.ZERO, Limits.MAX_LEASE);
         groups = Map.copyOf(groups);
         groups.forEach((name, group) -> {
-            requireRange(property(name, "count"), group.count(), 1, SyncShards.MAX_SHARDS);
-            requireRange(property(name, "weight"), group.weight(), 0, ShardOptions.MAX_WEIGHT);
-            requireRange(property(name, "max-shards"), group.maxShards(), 1, SyncShards.MAX_SHARDS);
+            checkRange(property(name, "count"), group.count(), 1, SyncShards.MAX_SHARDS);
+            checkRange(property(name, "weight"), group.weight(), 0, ShardOptions.MAX_WEIGHT);
+            checkRange(property(name, "max-shards"), group.maxShards(), 1, SyncShards.MAX_SHARDS);
         });
     }
 
@@ -75,20 +75,5 @@ public record SyncShardsProperties(
 
     static String property(String group, String setting) {
         return "sync.shards.groups." + group + "." + setting;
-    }
-
-    private static void requireDuration(String setting, Duration value, Duration min) {
-        if (value.compareTo(min) < 0 || value.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new InvalidSyncPropertyException(
-                    "sync.shards." + setting,
-                    Text.of(value),
-                    "must be from " + Text.of(min) + " to " + Text.of(Limits.MAX_LEASE));
-        }
-    }
-
-    private static void requireRange(String property, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new InvalidSyncPropertyException(property, value, "must be from " + min + " to " + max);
-        }
     }
 }
