@@ -53,19 +53,15 @@ class JdbcArchitectureTest {
             .because("every part may use them, so a dependency would create a cycle");
 
     @ArchTest
-    static final ArchRule dialectStandsAlone = new Part(JDBC, "dialect").mayUse(List.of());
+    static final ArchRule postgresStandsAlone = new Part(JDBC, "postgres").mayUse(List.of(), JdbcSetupException.class);
 
     @ArchTest
-    static final ArchRule postgresUsesTheDialect =
-            new Part(JDBC, "postgres").mayUse(List.of("dialect"), JdbcSetupException.class);
+    static final ArchRule connectionsUsePostgres =
+            new Part(JDBC, "connection").mayUse(List.of("postgres"), JdbcSetupException.class);
 
     @ArchTest
-    static final ArchRule connectionsUseTheDialectAndPostgres =
-            new Part(JDBC, "connection").mayUse(List.of("dialect", "postgres"), JdbcSetupException.class);
-
-    @ArchTest
-    static final ArchRule feedUsesConnectionsAndTheDialect =
-            new Part(JDBC, "feed").mayUse(List.of("connection", "dialect"));
+    static final ArchRule feedUsesConnectionsAndPostgres =
+            new Part(JDBC, "feed").mayUse(List.of("connection", "postgres"));
 
     @ArchTest
     static final ArchRule internalsOfOtherModulesStayOut = noClasses()

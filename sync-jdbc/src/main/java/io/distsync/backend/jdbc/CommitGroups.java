@@ -10,7 +10,7 @@ import io.distsync.backend.jdbc.internal.connection.ConnectionPool;
 import io.distsync.backend.jdbc.internal.connection.ConnectionPool.Kind;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class CommitGroups {
      *
      * @param alone sends only this commit, and receives the outcome also if a group has sent it
      */
-    void submit(Dialect.Put put, long deadline, Workers.Attempt<CommitResult> alone) {
+    void submit(PostgresDialect.Put put, long deadline, Workers.Attempt<CommitResult> alone) {
         workers.pool().submit(Kind.COMMON, deadline, new Member(put, deadline, alone));
     }
 
@@ -83,11 +83,11 @@ final class CommitGroups {
 
     private final class Member implements ConnectionPool.Borrower {
 
-        private final Dialect.Put put;
+        private final PostgresDialect.Put put;
         private final long deadline;
         private final Workers.Attempt<CommitResult> alone;
 
-        Member(Dialect.Put put, long deadline, Workers.Attempt<CommitResult> alone) {
+        Member(PostgresDialect.Put put, long deadline, Workers.Attempt<CommitResult> alone) {
             this.put = put;
             this.deadline = deadline;
             this.alone = alone;

@@ -9,8 +9,8 @@ import io.distsync.backend.Turns.QueuedEntry;
 import io.distsync.backend.jdbc.internal.connection.HeadWriter;
 import io.distsync.backend.jdbc.internal.connection.WaitConnection;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import io.distsync.backend.jdbc.internal.feed.Announcer;
+import io.distsync.backend.jdbc.internal.postgres.PostgresPlaces;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +63,7 @@ final class EntryQueues {
     }
 
     CompletableFuture<CommitResult> commit(String stored, String action, Commit commit) {
-        HeadWriter.Call<PlaceTable.Reply> call =
+        HeadWriter.Call<PostgresPlaces.Reply> call =
                 (dialect, connection, locking) -> dialect.places().commitToQueue(connection, stored, commit, locking);
         return writer.submit(stored, action, Workers.Effect.WRITE, call).thenApply(reply -> {
             Announcer.Timing timing = reply.contended().isEmpty() ? Announcer.Timing.NEVER : Announcer.Timing.NOW;

@@ -17,7 +17,7 @@ import io.distsync.backend.jdbc.internal.connection.BackgroundReads;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.HeadWriter;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
+import io.distsync.backend.jdbc.internal.postgres.PostgresAdmin;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
@@ -127,12 +127,12 @@ record JdbcAdmin(Database database, JdbcSettings settings, Workers workers, Back
                         Workers.Effect.WRITE,
                         (dialect, connection, locking) ->
                                 dialect.admin().purge(connection, stored, head, idleMillis, locking))
-                .thenCompose(step -> step == AdminStatements.Purge.UNFINISHED
+                .thenCompose(step -> step == PostgresAdmin.Purge.UNFINISHED
                         ? purge(topic, head, idleMillis).exceptionally(failure -> {
                             throw new OutcomeUnknownException(
                                     "the log of topic '" + topic + "' is partly purged", failure);
                         })
-                        : CompletableFuture.completedFuture(step == AdminStatements.Purge.DONE));
+                        : CompletableFuture.completedFuture(step == PostgresAdmin.Purge.DONE));
     }
 
     @Override

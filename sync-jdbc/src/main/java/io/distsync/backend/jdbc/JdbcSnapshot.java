@@ -10,7 +10,7 @@ import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.Database;
-import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
+import io.distsync.backend.jdbc.internal.postgres.PostgresAdmin;
 import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,10 +27,9 @@ final class JdbcSnapshot implements StaleSnapshot {
     private final Database database;
     private final JdbcSettings settings;
     private final Connection connection;
-    private final AdminStatements.Moment moment;
+    private final PostgresAdmin.Moment moment;
 
-    private JdbcSnapshot(
-            Database database, JdbcSettings settings, Connection connection, AdminStatements.Moment moment) {
+    private JdbcSnapshot(Database database, JdbcSettings settings, Connection connection, PostgresAdmin.Moment moment) {
         this.database = database;
         this.settings = settings;
         this.connection = connection;
@@ -62,7 +61,7 @@ final class JdbcSnapshot implements StaleSnapshot {
             Database database,
             JdbcSettings settings,
             Database.Session session,
-            Database.Call<AdminStatements.Moment> start) {
+            Database.Call<PostgresAdmin.Moment> start) {
         Connection connection = session.connection();
         try {
             return new JdbcSnapshot(database, settings, connection, start.run(session.dialect(), connection));

@@ -9,7 +9,7 @@ import io.distsync.backend.StagingArea;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.SecondConnection;
-import io.distsync.backend.jdbc.internal.dialect.StagingTable;
+import io.distsync.backend.jdbc.internal.postgres.PostgresStaging;
 import io.distsync.error.NotAppliedException;
 import io.distsync.version.Version;
 import java.util.ArrayDeque;
@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class JoinedStaging implements StagingArea {
 
-    private record Staged(StagingTable.Row row, List<Mutation.Put> entries) {}
+    private record Staged(PostgresStaging.Row row, List<Mutation.Put> entries) {}
 
     private final JoinedTransaction transaction;
     private final Mover mover;
@@ -70,13 +70,13 @@ final class JoinedStaging implements StagingArea {
     @Override
     public Locked lock(String prefix, String turnKey, Collection<String> fences) {
         Selection last = Selection.last(prefix, 1);
-        StagingTable.Request request = new StagingTable.Request(
+        PostgresStaging.Request request = new PostgresStaging.Request(
                 prefix, hasStaged(last), turnKey, fences.stream().sorted().toList());
-        Optional<StagingTable.Found> reply = run((dialect, connection) ->
+        Optional<PostgresStaging.Found> reply = run((dialect, connection) ->
                 dialect.staging().lock(connection, topic, request, transaction.locking(List.of(), List.of())));
         seesLatest = reply.isPresent();
         heldFences.addAll(fences);
-        StagingTable.Found found = reply.orElseGet(() -> find(request.fences(), withoutOwn(last)));
+        PostgresStaging.Found found = reply.orElseGet(() -> find(request.fences(), withoutOwn(last)));
         ticket = Math.max(ticket + 1, found.ticket());
         return new Locked(merge(found, last).entries().stream().findFirst().orElse(null), found.fences());
     }
@@ -126,8 +126,8 @@ final class JoinedStaging implements StagingArea {
         second.requireFor("a staged append with a new fencing token or above READ COMMITTED", call);
     }
 
-    private StagingTable.Found find(List<String> fences, Selection selection) {
-        Optional<StagingTable.Found> found = seesLatest
+    private PostgresStaging.Found find(List<String> fences, Selection selection) {
+        Optional<PostgresStaging.Found> found = seesLatest
                 ? run((dialect, connection) -> dialect.staging().read(connection, topic, fences, selection, true))
                 : Optional.empty();
         return found.or(() -> mover.read(
@@ -142,7 +142,7 @@ final class JoinedStaging implements StagingArea {
                 : selection;
     }
 
-    private Page merge(StagingTable.Found found, Selection selection) {
+    private Page merge(PostgresStaging.Found found, Selection selection) {
         return new SortedEntries(found.entries())
                 .addAll(new SortedEntries(own).select(selection))
                 .page(UNMOVED, selection);

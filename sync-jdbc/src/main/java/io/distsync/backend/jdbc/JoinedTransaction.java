@@ -13,8 +13,8 @@ import io.distsync.backend.StagingArea;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.SecondConnection;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.feed.Announcer;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.version.Limits;
@@ -39,7 +39,7 @@ final class JoinedTransaction implements BackendTransaction {
     private static final Duration MOVE_WAIT = Duration.ofSeconds(1);
 
     private final Connection connection;
-    private final Dialect dialect;
+    private final PostgresDialect dialect;
     private final JdbcSettings settings;
     private final Announcer announcer;
     private final Mover mover;
@@ -56,7 +56,7 @@ final class JoinedTransaction implements BackendTransaction {
 
     JoinedTransaction(
             Connection connection,
-            Dialect dialect,
+            PostgresDialect dialect,
             JdbcSettings settings,
             Announcer announcer,
             Mover mover,
@@ -113,7 +113,7 @@ final class JoinedTransaction implements BackendTransaction {
         String stored = stored(topic);
         requireNonNull(selection, "selection");
         return run("the read of topic '" + topic + "'", () -> {
-            Dialect.Read read = dialect.read(connection, stored, selection, Dialect.Payloads.ALL, true);
+            PostgresDialect.Read read = dialect.read(connection, stored, selection, PostgresDialect.Payloads.ALL, true);
             Page page = read.page();
             if (page != null && !read.staged().isEmpty()) {
                 Page staged = locked.contains(stored) ? null : versions.apply(read.staged());
@@ -157,7 +157,11 @@ final class JoinedTransaction implements BackendTransaction {
 
     private Page lockAndRead(String stored, Selection selection) throws SQLException {
         Page page = dialect.expireAndRead(
-                connection, stored, selection, Dialect.Payloads.ALL, locking(List.of(stored), keysOf(selection)));
+                connection,
+                stored,
+                selection,
+                PostgresDialect.Payloads.ALL,
+                locking(List.of(stored), keysOf(selection)));
         heads.put(stored, page.head());
         return page;
     }
@@ -214,11 +218,11 @@ final class JoinedTransaction implements BackendTransaction {
     }
 
     /** Before its first lock in a topic, the transaction gives way to the nodes that are waiting for their turn. */
-    Dialect.Locking locking(List<String> topics, Collection<String> keys) {
+    PostgresDialect.Locking locking(List<String> topics, Collection<String> keys) {
         List<String> awaited =
                 topics.stream().filter(topic -> !locked.contains(topic)).toList();
         locked.addAll(awaited);
-        return new Dialect.Locking(
+        return new PostgresDialect.Locking(
                 true,
                 settings.transactionIdleTimeout(),
                 settings.explicitIdleTimeout() != null,

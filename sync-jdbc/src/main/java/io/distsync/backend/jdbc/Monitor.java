@@ -6,9 +6,9 @@ import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.Watchdog;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.feed.Announcer;
 import io.distsync.backend.jdbc.internal.feed.Feeds;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
@@ -156,7 +156,7 @@ final class Monitor {
             // With the interval, this timeout detects a silent connection within three heartbeats.
             session = database.connect(max(settings.heartbeat().multipliedBy(2), Duration.ofMillis(250)));
         } catch (BackendUnavailableException e) {
-            if (!database.hasFailedWith(e, Dialect.ErrorKind.CONNECTION_LIMIT)) {
+            if (!database.hasFailedWith(e, PostgresDialect.ErrorKind.CONNECTION_LIMIT)) {
                 throw e;
             }
             pollThroughPool();
@@ -191,7 +191,7 @@ final class Monitor {
     }
 
     /** Returns when the backend closes, or when the pool needs the place of this connection on a full server. */
-    private void watch(Dialect dialect, Connection current) throws SQLException {
+    private void watch(PostgresDialect dialect, Connection current) throws SQLException {
         Link link = new Link() {
             @Override
             public <R> R run(Database.Call<R> call) throws SQLException {
@@ -233,7 +233,7 @@ final class Monitor {
      * Starts to listen if a notification from another connection arrives. Behind a pooler, {@code LISTEN} succeeds, but the
      * notifications reach other clients. The probe therefore uses a channel that is otherwise silent.
      */
-    private boolean listen(Dialect dialect, Connection current) throws SQLException {
+    private boolean listen(PostgresDialect dialect, Connection current) throws SQLException {
         if (workers.run("the probe", Workers.Effect.NONE, (same, other) -> same.sharesSessions(current, other))) {
             return false; // LISTEN would stay in a session of the application
         }
@@ -249,7 +249,7 @@ final class Monitor {
         return true;
     }
 
-    private void receiveFor(Duration time, Dialect dialect, Connection current) throws SQLException {
+    private void receiveFor(Duration time, PostgresDialect dialect, Connection current) throws SQLException {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0 && !isClosed(); left = end - System.nanoTime()) {
             List<String> lines = dialect.receive(current, Duration.ofNanos(left));
@@ -268,7 +268,7 @@ final class Monitor {
 
     private void beat(Link link, boolean withHeads) throws SQLException {
         List<String> topics = withHeads ? feeds.takeTopics() : List.of();
-        Dialect.Pulse pulse = link.run(watchdog.watch(
+        PostgresDialect.Pulse pulse = link.run(watchdog.watch(
                 (sql, on) -> {
                     database.limit().refresh(on);
                     return sql.heartbeat(on, topics);
@@ -301,19 +301,19 @@ final class Monitor {
         }
     }
 
-    private Dialect.Room measureRoom(Link link) throws SQLException {
+    private PostgresDialect.Room measureRoom(Link link) throws SQLException {
         boolean ownsSession = listening;
-        Dialect.Room room = link.run((dialect, current) -> dialect.measureRoom(current, ownsSession));
+        PostgresDialect.Room room = link.run((dialect, current) -> dialect.measureRoom(current, ownsSession));
         workers.pool().setRoom(room);
         return room;
     }
 
     private void describe(Link link) throws SQLException {
-        Dialect.Room room = measureRoom(link);
-        Map<String, String> facts = new HashMap<>(link.run(Dialect::describe));
+        PostgresDialect.Room room = measureRoom(link);
+        Map<String, String> facts = new HashMap<>(link.run(PostgresDialect::describe));
         facts.put("layout", Integer.toString(layout));
         facts.put("feed", listening ? "notifications" : "polling");
-        if (!room.equals(Dialect.Room.UNLIMITED)) {
+        if (!room.equals(PostgresDialect.Room.UNLIMITED)) {
             facts.put("freeConnections", Integer.toString(room.free()));
         }
         details = Map.copyOf(facts);

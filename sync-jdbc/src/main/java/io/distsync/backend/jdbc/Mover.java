@@ -7,9 +7,9 @@ import io.distsync.backend.jdbc.internal.connection.HeadWriter;
 import io.distsync.backend.jdbc.internal.connection.Lanes;
 import io.distsync.backend.jdbc.internal.connection.SecondConnection;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.StagingTable;
 import io.distsync.backend.jdbc.internal.feed.Announcer;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresStaging;
 import io.distsync.error.NotAppliedException;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class Mover {
     /**
      * Returns whether transactions may stage. It asks the store until the answer is yes.
      *
-     * @param ownView reads {@link StagingTable#hasStarted} in the caller's transaction
+     * @param ownView reads {@link PostgresStaging#hasStarted} in the caller's transaction
      */
     boolean hasStarted(Supplier<Optional<Boolean>> ownView) {
         if (started) {
@@ -119,8 +119,8 @@ final class Mover {
     Page moveAndRead(String topic, Selection selection) {
         CompletableFuture<Page> reply = submit(
                         topic,
-                        (dialect, connection, locking) ->
-                                dialect.expireAndRead(connection, topic, selection, Dialect.Payloads.ALL, locking))
+                        (dialect, connection, locking) -> dialect.expireAndRead(
+                                connection, topic, selection, PostgresDialect.Payloads.ALL, locking))
                 .thenApply(page -> {
                     announcer.announce(topic, page.head());
                     return page;

@@ -10,8 +10,8 @@ import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.JoinableConnections;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.EvictionTable;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresEvictions;
 import io.distsync.error.NotAppliedException;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Limits;
@@ -78,12 +78,12 @@ final class Outbox {
     }
 
     /** Implements {@link JdbcSyncBackend#putLater}. */
-    Runnable store(Connection connection, Dialect dialect, String topic, List<Payload> messages) {
+    Runnable store(Connection connection, PostgresDialect dialect, String topic, List<Payload> messages) {
         // A sequence of the database could repeat an id after a failover, and a late delete would then hit a new row.
         long id = sender + sequence.incrementAndGet();
         try {
             if (!messages.isEmpty() && accepts(connection, dialect)) {
-                dialect.evictions().insert(connection, new EvictionTable.Row(id, topic, messages), DUE_AFTER);
+                dialect.evictions().insert(connection, new PostgresEvictions.Row(id, topic, messages), DUE_AFTER);
                 return () -> withdraw(id);
             }
         } catch (SQLException e) {
@@ -95,7 +95,7 @@ final class Outbox {
     }
 
     /** Examines each physical connection once. */
-    private boolean accepts(Connection connection, Dialect dialect) throws SQLException {
+    private boolean accepts(Connection connection, PostgresDialect dialect) throws SQLException {
         Object physical = dialect.physical(connection);
         if (physical == null || connection.getAutoCommit() || connection.isReadOnly()) {
             return false;
@@ -191,14 +191,14 @@ final class Outbox {
                 });
     }
 
-    private CompletableFuture<Void> send(List<EvictionTable.Row> rows) {
+    private CompletableFuture<Void> send(List<PostgresEvictions.Row> rows) {
         return CompletableFuture.allOf(
-                rows.stream().collect(Collectors.groupingBy(EvictionTable.Row::topic)).entrySet().stream()
+                rows.stream().collect(Collectors.groupingBy(PostgresEvictions.Row::topic)).entrySet().stream()
                         .map(ofTopic -> send(ofTopic.getKey(), ofTopic.getValue()))
                         .toArray(CompletableFuture[]::new));
     }
 
-    private CompletableFuture<Boolean> send(String topic, List<EvictionTable.Row> rows) {
+    private CompletableFuture<Boolean> send(String topic, List<PostgresEvictions.Row> rows) {
         List<Mutation> puts = rows.stream()
                 .flatMap(row -> row.messages().stream())
                 .map(message -> Mutation.put("", message))
@@ -209,7 +209,7 @@ final class Outbox {
             head = head.thenCompose(known -> commit(topic, known, batch));
         }
         return head.thenCompose(
-                sent -> delete(rows.stream().map(EvictionTable.Row::id).toList()));
+                sent -> delete(rows.stream().map(PostgresEvictions.Row::id).toList()));
     }
 
     private CompletableFuture<Version> commit(String topic, Version known, List<Mutation> puts) {

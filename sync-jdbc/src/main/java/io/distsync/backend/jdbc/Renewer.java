@@ -6,7 +6,7 @@ import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.ConnectionPool;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +22,7 @@ record Renewer(JdbcSettings settings, Workers workers) {
 
     private static final String ACTION = "the renewal of leases";
     private static final int MAX_SHARING_LEASES = 16;
-    private static final Dialect.Locking WAIT = Dialect.Locking.waitingFor(Duration.ofSeconds(1));
+    private static final PostgresDialect.Locking WAIT = PostgresDialect.Locking.waitingFor(Duration.ofSeconds(1));
 
     /** Implements {@link SyncBackend#keepAlive}. */
     CompletionStage<List<Lease>> renew(List<Lease> leases) {
@@ -47,17 +47,17 @@ record Renewer(JdbcSettings settings, Workers workers) {
 
     /** Waits for no lock. A call with a locked entry is repeated by itself. */
     private SharedStatements.Answers<List<Lease>, List<Lease>> renewTogether(
-            Dialect dialect, Connection connection, List<List<Lease>> calls) throws SQLException {
+            PostgresDialect dialect, Connection connection, List<List<Lease>> calls) throws SQLException {
         List<Lease> all = calls.stream().flatMap(List::stream).toList();
-        List<Dialect.Renewal> outcomes = dialect.renew(connection, stored(all), WAIT);
-        Map<Lease, Dialect.Renewal> byLease = new HashMap<>();
+        List<PostgresDialect.Renewal> outcomes = dialect.renew(connection, stored(all), WAIT);
+        Map<Lease, PostgresDialect.Renewal> byLease = new HashMap<>();
         for (int i = 0; i < all.size(); i++) {
             byLease.put(all.get(i), outcomes.get(i));
         }
-        return own -> own.stream().anyMatch(lease -> byLease.get(lease) == Dialect.Renewal.BUSY)
+        return own -> own.stream().anyMatch(lease -> byLease.get(lease) == PostgresDialect.Renewal.BUSY)
                 ? null
                 : own.stream()
-                        .filter(lease -> byLease.get(lease) == Dialect.Renewal.GONE)
+                        .filter(lease -> byLease.get(lease) == PostgresDialect.Renewal.GONE)
                         .toList();
     }
 
@@ -67,15 +67,15 @@ record Renewer(JdbcSettings settings, Workers workers) {
                 .toList();
     }
 
-    private List<Lease> renew(Dialect dialect, Connection connection, List<Lease> leases) throws SQLException {
+    private List<Lease> renew(PostgresDialect dialect, Connection connection, List<Lease> leases) throws SQLException {
         List<Lease> stored = stored(leases);
-        List<Dialect.Renewal> outcomes = dialect.renew(connection, stored, WAIT);
+        List<PostgresDialect.Renewal> outcomes = dialect.renew(connection, stored, WAIT);
         List<Lease> gone = new ArrayList<>();
         for (int i = 0; i < outcomes.size(); i++) {
-            Dialect.Renewal outcome = outcomes.get(i) == Dialect.Renewal.BUSY
+            PostgresDialect.Renewal outcome = outcomes.get(i) == PostgresDialect.Renewal.BUSY
                     ? dialect.renew(connection, List.of(stored.get(i)), WAIT).get(0)
                     : outcomes.get(i);
-            if (outcome == Dialect.Renewal.GONE) {
+            if (outcome == PostgresDialect.Renewal.GONE) {
                 gone.add(leases.get(i));
             }
         }

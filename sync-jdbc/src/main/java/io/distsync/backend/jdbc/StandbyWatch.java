@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc;
 
 import io.distsync.backend.jdbc.internal.JdbcSettings;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -32,7 +32,7 @@ final class StandbyWatch {
     }
 
     /** Reads the topics that cannot be current. */
-    Set<String> stalledTopics(Dialect dialect, Connection connection) throws SQLException {
+    Set<String> stalledTopics(PostgresDialect dialect, Connection connection) throws SQLException {
         Set<String> before = waiting;
         waiting = dialect.unconfirmedCommits(connection);
         lastCheckNanos = System.nanoTime();

@@ -4,8 +4,8 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.jdbc.internal.JdbcLogEvent;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.feed.Announcer;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.ServiceClosedException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ final class Sweeper {
 
     private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
 
-    private static final Dialect.Locking WAIT = Dialect.Locking.waitingFor(Duration.ofMillis(250));
+    private static final PostgresDialect.Locking WAIT = PostgresDialect.Locking.waitingFor(Duration.ofMillis(250));
 
     private final Workers workers;
     private final Announcer announcer;
@@ -74,7 +74,7 @@ final class Sweeper {
                 .whenComplete(this::onSwept);
     }
 
-    private void onSwept(Dialect.@Nullable Sweep sweep, @Nullable Throwable failure) {
+    private void onSwept(PostgresDialect.@Nullable Sweep sweep, @Nullable Throwable failure) {
         if (sweep != null) {
             sweep.heads().forEach(announcer::announce);
             sweep.busy().forEach(this::expireAfterLock);

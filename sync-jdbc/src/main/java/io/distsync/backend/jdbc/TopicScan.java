@@ -3,7 +3,7 @@ package io.distsync.backend.jdbc;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
-import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
+import io.distsync.backend.jdbc.internal.postgres.PostgresAdmin;
 import io.distsync.version.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +51,11 @@ record TopicScan(
         return filter.contains().isEmpty() ? limit + MARGIN : SEARCH_WINDOW;
     }
 
-    TopicListing toPage(List<AdminStatements.Name> names) {
+    TopicListing toPage(List<PostgresAdmin.Name> names) {
         int prefixLength = settings.stored("").length();
         List<String> topics = new ArrayList<>();
         String name = "";
-        for (AdminStatements.Name candidate : names) {
+        for (PostgresAdmin.Name candidate : names) {
             if (topics.size() == limit) {
                 return new TopicListing(topics, name);
             }

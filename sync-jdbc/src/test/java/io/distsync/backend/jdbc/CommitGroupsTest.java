@@ -17,7 +17,6 @@ import io.distsync.backend.jdbc.internal.connection.ConnectionPool;
 import io.distsync.backend.jdbc.internal.connection.Database;
 import io.distsync.backend.jdbc.internal.connection.Watchdog;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.feed.Notice;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.BackendUnavailableException;
@@ -203,7 +202,7 @@ class CommitGroupsTest {
     void thePutsOfATopicKeepTheirOrderAndAreAnnounced() throws SQLException {
         List<Commit> commits = puts("a", "b");
         List.copyOf(commits).forEach(commit -> commits.add(put(commit.topic(), commit.known(), 2)));
-        Dialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
+        PostgresDialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
         try (Connection listener = store.connect()) {
             dialect.listen(listener, dialect.channel());
 

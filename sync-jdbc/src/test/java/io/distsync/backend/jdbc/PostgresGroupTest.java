@@ -9,7 +9,6 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.backend.support.RandomCommits;
 import io.distsync.testsupport.postgres.PostgresServer;
@@ -38,7 +37,7 @@ class PostgresGroupTest {
     private static final String DATABASE = SERVER.createDatabase();
 
     /** A wait for a lock would fail the group after this time. */
-    private static final Dialect.Locking LOCKING = Dialect.Locking.waitingFor(Duration.ofSeconds(10));
+    private static final PostgresDialect.Locking LOCKING = PostgresDialect.Locking.waitingFor(Duration.ofSeconds(10));
 
     @AutoClose
     private final JdbcFixture store = JdbcFixture.reusing(SERVER, DATABASE);
@@ -46,7 +45,7 @@ class PostgresGroupTest {
     @AutoClose
     private final Connection connection = store.connect();
 
-    private final Dialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
+    private final PostgresDialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
     private long sequence;
 
     @Test
@@ -89,7 +88,7 @@ class PostgresGroupTest {
                 "INSERT INTO sync_place SELECT topic, sync_now() + 500, 1, 9, 9, false, '{}' FROM sync_topic"
             })
     void aPutThatNeedsAFurtherRuleIsSkipped(String change) throws SQLException {
-        Dialect.Put put = update("odd");
+        PostgresDialect.Put put = update("odd");
         store.execute(change + " WHERE topic = 'odd'");
 
         assertSkipsOnly(put);
@@ -97,7 +96,7 @@ class PostgresGroupTest {
 
     @Test
     void aPutBelowARaisedEpochIsSkipped() throws SQLException {
-        Dialect.Put put = update("odd");
+        PostgresDialect.Put put = update("odd");
         store.execute("UPDATE sync_topic SET next_epoch = sync_now() + 1 WHERE topic = ''");
 
         assertSkipsOnly(put);
@@ -113,7 +112,7 @@ class PostgresGroupTest {
                         + " COMMIT AND CHAIN; SELECT FROM sync_entry WHERE topic = 'odd' FOR NO KEY UPDATE"
             })
     void aLockedTopicIsSkippedWithoutAWait(String lock) throws SQLException {
-        Dialect.Put put = update("odd");
+        PostgresDialect.Put put = update("odd");
         store.execute(lock);
 
         assertSkipsOnly(put);
@@ -121,7 +120,7 @@ class PostgresGroupTest {
 
     @Test
     void anUncommittedFirstInsertIsSkippedWithoutAWait() throws SQLException {
-        Dialect.Put put = update("odd");
+        PostgresDialect.Put put = update("odd");
         store.loseTopic("odd");
         store.execute("BEGIN; SELECT sync_lock('{odd}', 600000)");
 
@@ -135,9 +134,9 @@ class PostgresGroupTest {
 
     @Test
     void groupsInOppositeOrdersDoNotWaitForEachOther() throws SQLException {
-        Dialect.Put a = update("a");
-        Dialect.Put b = update("b");
-        Dialect.Put c = update("c");
+        PostgresDialect.Put a = update("a");
+        PostgresDialect.Put b = update("b");
+        PostgresDialect.Put c = update("c");
         try (Connection other = store.connect()) {
             other.setAutoCommit(false);
 
@@ -149,7 +148,7 @@ class PostgresGroupTest {
 
     @Test
     void aGroupWaitsForTheDiskAlsoIfItsSessionWouldNot() throws SQLException {
-        Dialect.Put put = update("a");
+        PostgresDialect.Put put = update("a");
         query("SELECT set_config('synchronous_commit', 'off', false)");
         connection.setAutoCommit(false);
 
@@ -160,9 +159,9 @@ class PostgresGroupTest {
     /** Sends a put of each sender in a group, rolls back, and sends them alone. Returns how many the group has applied. */
     private int compare(List<RandomCommits> senders) throws SQLException {
         List<Commit> commits = senders.stream().map(RandomCommits::put).toList();
-        List<Dialect.Put> puts = commits.stream()
+        List<PostgresDialect.Put> puts = commits.stream()
                 .filter(CommitGroups::admits)
-                .map(commit -> new Dialect.Put(commit.topic(), commit))
+                .map(commit -> new PostgresDialect.Put(commit.topic(), commit))
                 .toList();
         Map<String, CommitResult> results = dialect.commitGroup(connection, puts, LOCKING);
         String stored = rows(results.keySet());
@@ -178,8 +177,8 @@ class PostgresGroupTest {
         return results.size();
     }
 
-    private void assertSkipsOnly(Dialect.Put put) throws SQLException {
-        List<Dialect.Put> group = List.of(update("a"), put, update("z"));
+    private void assertSkipsOnly(PostgresDialect.Put put) throws SQLException {
+        List<PostgresDialect.Put> group = List.of(update("a"), put, update("z"));
         String before = rows(Set.of(put.topic()));
 
         assertThat(dialect.commitGroup(connection, group, LOCKING)).containsOnlyKeys("a", "z");
@@ -187,11 +186,11 @@ class PostgresGroupTest {
     }
 
     /** Creates a topic with one entry, and returns an update of that entry. */
-    private Dialect.Put update(String topic) throws SQLException {
+    private PostgresDialect.Put update(String topic) throws SQLException {
         List<Mutation> put = List.of(Mutation.put("key", Payload.ofInteger(1)));
         Commit first = Commit.of(topic, new RequestId(1, ++sequence), Version.ABSENT, List.of(), put);
         Version head = dialect.commit(connection, topic, first, LOCKING).head();
-        return new Dialect.Put(
+        return new PostgresDialect.Put(
                 topic,
                 Commit.of(topic, new RequestId(1, ++sequence), head, List.of(Check.versionIs("key", head)), put));
     }

@@ -7,7 +7,6 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
@@ -73,7 +72,7 @@ class PostgresLargeDataTest {
 
     @Test
     void packedPagesEqualOrdinaryPages() throws SQLException {
-        Dialect dialect = new PostgresDialect(store.schema(), store.secondLook(), true, false);
+        PostgresDialect dialect = new PostgresDialect(store.schema(), store.secondLook(), true, false);
         Random random = new Random(1);
         List<String> starts = List.of("", "a", "b", "\u00e4", "\ud83d\ude00");
         try (Connection connection = store.connect()) {
@@ -87,8 +86,8 @@ class PostgresLargeDataTest {
                 store.execute("UPDATE clock SET now = now + 1000");
                 connection.setAutoCommit(false);
                 connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ); // hides the sweeps
-                assertThat(dialect.read(connection, "t", range, Dialect.Payloads.BOUNDED, true))
-                        .isEqualTo(dialect.read(connection, "t", range, Dialect.Payloads.ALL, true));
+                assertThat(dialect.read(connection, "t", range, PostgresDialect.Payloads.BOUNDED, true))
+                        .isEqualTo(dialect.read(connection, "t", range, PostgresDialect.Payloads.ALL, true));
                 connection.commit();
                 switch (random.nextInt(6)) {
                     case 0 -> map.put(key, LARGE);

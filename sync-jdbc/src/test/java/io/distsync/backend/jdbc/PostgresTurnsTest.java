@@ -13,7 +13,6 @@ import io.distsync.SyncService;
 import io.distsync.backend.Commit;
 import io.distsync.backend.Turns;
 import io.distsync.backend.Turns.Place;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
@@ -86,7 +85,7 @@ class PostgresTurnsTest {
     void commitInATurnNamesTheHeadAndTheNextPlaceInItsOwnRoundTrip(String setting) throws SQLException {
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setUrl(PostgresServer.url(proxy.port(), database) + "&" + setting);
-        Dialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
+        PostgresDialect dialect = new PostgresDialect(store.schema(), Duration.ZERO, true, false);
         try (JdbcSyncBackend holder = JdbcSyncBackend.builder(source)
                         .schema(store.schema())
                         .withoutSweeps()

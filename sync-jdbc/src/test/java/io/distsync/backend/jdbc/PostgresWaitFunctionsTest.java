@@ -15,9 +15,8 @@ import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection.Order;
 import io.distsync.backend.Selection.Range;
 import io.distsync.backend.Turns;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresPlaces;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
@@ -41,7 +40,7 @@ class PostgresWaitFunctionsTest {
     private final PostgresServer server = PostgresServer.shared();
     private final JdbcFixture store = new JdbcFixture(server, server.createDatabase());
     private final Connection writer = store.connect();
-    private final PlaceTable table = new PostgresDialect(store.schema(), Duration.ZERO, true, false).places();
+    private final PostgresPlaces table = new PostgresDialect(store.schema(), Duration.ZERO, true, false).places();
 
     private Version head = Version.ABSENT;
 
@@ -145,7 +144,8 @@ class PostgresWaitFunctionsTest {
     /** Returns the keys that need a notice. */
     private Set<String> commit(Mutation mutation) throws SQLException {
         Commit commit = Commit.of("queue", new RequestId(1, head.revision() + 1), head, List.of(), List.of(mutation));
-        PlaceTable.Reply reply = table.commitToQueue(writer, "queue", commit, Dialect.Locking.waitingFor(BOUND));
+        PostgresPlaces.Reply reply =
+                table.commitToQueue(writer, "queue", commit, PostgresDialect.Locking.waitingFor(BOUND));
         head = reply.result().head();
         return reply.contended();
     }

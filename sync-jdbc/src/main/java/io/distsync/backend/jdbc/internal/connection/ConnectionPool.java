@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc.internal.connection;
 
 import io.distsync.backend.jdbc.internal.JdbcSettings;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.time.Scheduler;
@@ -205,7 +205,7 @@ public final class ConnectionPool {
         return size.dependsOnRoom();
     }
 
-    public synchronized void setRoom(Dialect.Room room) {
+    public synchronized void setRoom(PostgresDialect.Room room) {
         size.setRoom(room);
         dispatch();
     }
@@ -357,7 +357,7 @@ public final class ConnectionPool {
         try {
             session = database.connect(timeout);
         } catch (Throwable e) {
-            onOpenFailed(start, database.hasFailedWith(e, Dialect.ErrorKind.CONNECTION_LIMIT))
+            onOpenFailed(start, database.hasFailedWith(e, PostgresDialect.ErrorKind.CONNECTION_LIMIT))
                     .forEach(request -> request.borrower().fail(e));
             return;
         } finally {

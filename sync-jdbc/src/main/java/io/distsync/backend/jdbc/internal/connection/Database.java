@@ -3,7 +3,6 @@ package io.distsync.backend.jdbc.internal.connection;
 import io.distsync.backend.jdbc.JdbcSetupException;
 import io.distsync.backend.jdbc.internal.JdbcLogEvent;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresSchema;
 import io.distsync.backend.jdbc.internal.postgres.PostgresSession;
@@ -32,11 +31,11 @@ public final class Database {
 
     /** Statements that run on one connection. */
     public interface Call<R> {
-        R run(Dialect dialect, Connection connection) throws SQLException;
+        R run(PostgresDialect dialect, Connection connection) throws SQLException;
     }
 
     /** An open connection with the dialect of its database. */
-    public record Session(Connection connection, Dialect dialect) {}
+    public record Session(Connection connection, PostgresDialect dialect) {}
 
     private record Admitted(Connection connection, PostgresSession session) {}
 
@@ -53,7 +52,7 @@ public final class Database {
     /** The connections that lead to {@link #server}. The monitor of this set guards the change to another server. */
     private final Set<Connection> onServer = ConcurrentHashMap.newKeySet();
 
-    private volatile @Nullable Dialect dialect;
+    private volatile @Nullable PostgresDialect dialect;
     private volatile String server = "";
     private volatile @Nullable JdbcSetupException refusal;
     private volatile boolean closed;
@@ -69,7 +68,7 @@ public final class Database {
     }
 
     /** Returns the dialect of the latest connection, or {@code null} before the first one. */
-    public @Nullable Dialect dialect() {
+    public @Nullable PostgresDialect dialect() {
         return dialect;
     }
 
@@ -81,7 +80,7 @@ public final class Database {
         }
     }
 
-    /** Returns the {@linkplain Dialect#identify identity} that the latest connection has found. */
+    /** Returns the {@linkplain PostgresDialect#identify identity} that the latest connection has found. */
     String server() {
         return server;
     }
@@ -102,8 +101,8 @@ public final class Database {
         try {
             Admitted admitted = admit(dialect == null ? JdbcSettings.SETUP_TIMEOUT : timeout);
             connection = admitted.connection();
-            Dialect known = dialect;
-            Dialect opened = PostgresSchema.open(
+            PostgresDialect known = dialect;
+            PostgresDialect opened = PostgresSchema.open(
                     connection,
                     admitted.session().pooled(),
                     known == null ? settings : forKnownSchema.apply(known.schema()));
@@ -135,11 +134,11 @@ public final class Database {
     /** Opens a connection if the server is read-only. That server may be stale, so the node neither follows it nor learns from it. */
     public Optional<Session> connectIfReadOnly(Duration timeout) {
         Connection connection = null;
-        Dialect opened = null;
+        PostgresDialect opened = null;
         try {
             Admitted admitted = admit(timeout);
             connection = admitted.connection();
-            Dialect known = dialect;
+            PostgresDialect known = dialect;
             opened = PostgresSchema.openIfReadOnly(
                     connection,
                     admitted.session().pooled(),
@@ -195,8 +194,8 @@ public final class Database {
     }
 
     /** Returns whether a call has failed because of an error of this kind. */
-    public boolean hasFailedWith(Throwable failure, Dialect.ErrorKind kind) {
-        Dialect known = dialect;
+    public boolean hasFailedWith(Throwable failure, PostgresDialect.ErrorKind kind) {
+        PostgresDialect known = dialect;
         return known != null
                 && failure instanceof NotAppliedException
                 && failure.getCause() instanceof SQLException error
@@ -204,11 +203,11 @@ public final class Database {
     }
 
     private void warnIfLimited(SQLException error) {
-        Dialect known = dialect;
+        PostgresDialect known = dialect;
         long now = System.nanoTime();
         long next = nextWarning.get();
         if (known != null
-                && known.classify(error) == Dialect.ErrorKind.CONNECTION_LIMIT
+                && known.classify(error) == PostgresDialect.ErrorKind.CONNECTION_LIMIT
                 && now - next >= 0
                 && nextWarning.compareAndSet(next, now + WARNING_INTERVAL.toNanos())) {
             JdbcLogEvent.CONNECTION_LIMIT.on(log).log("The database accepts no further connection: {}", reason(error));
@@ -274,22 +273,22 @@ public final class Database {
     }
 
     /** Returns the exception for a call that had no effect. */
-    public static NotAppliedException notApplied(String action, Dialect dialect, SQLException error) {
+    public static NotAppliedException notApplied(String action, PostgresDialect dialect, SQLException error) {
         if (dialect.evictions().wasAborted(error)) {
             return new RejectedException(
                     "an earlier statement has aborted the transaction, so " + action
                             + " failed; do not catch the exception of a statement without rolling back to a savepoint",
                     error);
         }
-        Dialect.ErrorKind kind = dialect.classify(error);
-        if (kind == Dialect.ErrorKind.LOCKED) {
+        PostgresDialect.ErrorKind kind = dialect.classify(error);
+        if (kind == PostgresDialect.ErrorKind.LOCKED) {
             NotAppliedException busy =
                     BackendUnavailableException.busy(action + " failed: another transaction holds its lock");
             busy.initCause(error);
             return busy;
         }
         String message = action + " failed: " + reason(error);
-        return kind == Dialect.ErrorKind.PERMANENT
+        return kind == PostgresDialect.ErrorKind.PERMANENT
                 ? new RejectedException(message, error)
                 : new BackendUnavailableException(message, error);
     }

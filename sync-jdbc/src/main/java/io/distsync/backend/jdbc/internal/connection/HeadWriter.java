@@ -2,7 +2,7 @@ package io.distsync.backend.jdbc.internal.connection;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.jdbc.internal.connection.ConnectionPool.Kind;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -20,7 +20,7 @@ public final class HeadWriter {
 
     /** Statements that lock a head. */
     public interface Call<R> {
-        R run(Dialect dialect, Connection connection, Dialect.Locking locking) throws SQLException;
+        R run(PostgresDialect dialect, Connection connection, PostgresDialect.Locking locking) throws SQLException;
     }
 
     /** Queues the first attempt of a call. */
@@ -97,12 +97,12 @@ public final class HeadWriter {
     }
 
     private boolean isLocked(Throwable failure) {
-        return database.hasFailedWith(failure, Dialect.ErrorKind.LOCKED);
+        return database.hasFailedWith(failure, PostgresDialect.ErrorKind.LOCKED);
     }
 
     /** The waits shrink while topics are locked, so that many of them cannot add up to a stall. */
-    private Dialect.Locking locking(Kind kind) {
-        return Dialect.Locking.waitingFor(
+    private PostgresDialect.Locking locking(Kind kind) {
+        return PostgresDialect.Locking.waitingFor(
                 kind == Kind.BLOCKING && workers.pool().hasSpare()
                         ? LONG_WAIT.dividedBy(Math.max(1, Math.min(lockedTopics.get(), 100)))
                         : SHORT_WAIT.dividedBy(Math.min(1 + lockedTopics.get(), 10)));

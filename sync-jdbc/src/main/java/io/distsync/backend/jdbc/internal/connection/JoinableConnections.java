@@ -1,6 +1,6 @@
 package io.distsync.backend.jdbc.internal.connection;
 
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -33,7 +33,7 @@ public final class JoinableConnections {
     }
 
     /** Throws {@link IllegalStateException} if the connection is unsuitable. */
-    public void check(Connection connection, Dialect dialect) {
+    public void check(Connection connection, PostgresDialect dialect) {
         try {
             if (connection.getAutoCommit()) {
                 throw new IllegalStateException("the connection is in auto-commit mode, so it has no transaction");
@@ -62,7 +62,7 @@ public final class JoinableConnections {
             return true;
         }
         String action = "identifying the database";
-        CompletableFuture<String> current = workers.submitUrgent(action, Workers.Effect.NONE, Dialect::identify)
+        CompletableFuture<String> current = workers.submitUrgent(action, Workers.Effect.NONE, PostgresDialect::identify)
                 .thenApply(found -> {
                     store = new Known(server, found);
                     return found;

@@ -1,6 +1,6 @@
 package io.distsync.backend.jdbc.internal.connection;
 
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import java.time.Duration;
 
 /**
@@ -24,7 +24,7 @@ final class PoolSize {
     private static final int FREE_TO_KEEP = 2;
 
     private final boolean adaptive;
-    private Dialect.Room room = Dialect.Room.UNLIMITED;
+    private PostgresDialect.Room room = PostgresDialect.Room.UNLIMITED;
 
     /** Whether the room was measured after the pool became busy. Many nodes may have started since an earlier time. */
     private boolean measured;
@@ -57,7 +57,7 @@ final class PoolSize {
         return adaptive && busy && room.free() >= FREE_TO_KEEP * room.nodes();
     }
 
-    void setRoom(Dialect.Room current) {
+    void setRoom(PostgresDialect.Room current) {
         if (adaptive) {
             room = current;
             measured = busy;

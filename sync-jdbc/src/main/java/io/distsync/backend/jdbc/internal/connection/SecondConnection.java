@@ -1,6 +1,6 @@
 package io.distsync.backend.jdbc.internal.connection;
 
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresPooler;
 import io.distsync.error.NotAppliedException;
 import java.sql.Connection;
@@ -21,7 +21,7 @@ public record SecondConnection(Database database, Workers workers) {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     public boolean isPooled() {
-        Dialect dialect = database.dialect();
+        PostgresDialect dialect = database.dialect();
         return dialect != null && dialect.isPooled();
     }
 
@@ -46,7 +46,7 @@ public record SecondConnection(Database database, Workers workers) {
     }
 
     private CompletableFuture<?> probe() {
-        return workers.submit("the probe of the pooler", Workers.Effect.NONE, Dialect::readClock);
+        return workers.submit("the probe of the pooler", Workers.Effect.NONE, PostgresDialect::readClock);
     }
 
     private static boolean endsWithin(CompletableFuture<?> call, Duration limit) {

@@ -1,6 +1,6 @@
 package io.distsync.backend.jdbc.internal.connection;
 
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.time.Scheduler;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,7 +35,7 @@ public final class Watchdog {
         return (dialect, connection) -> run(call, dialect, connection, onAbandoned);
     }
 
-    private <R> R run(Database.Call<R> call, Dialect dialect, Connection connection, Runnable onAbandoned)
+    private <R> R run(Database.Call<R> call, PostgresDialect dialect, Connection connection, Runnable onAbandoned)
             throws SQLException {
         if (!started.get() && started.compareAndSet(false, true)) {
             scheduler.schedule(this::check, limit);

@@ -3,7 +3,7 @@ package io.distsync.backend.jdbc.internal.connection;
 import io.distsync.backend.jdbc.JdbcSetupException;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.ConnectionPool.Kind;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
@@ -93,7 +93,7 @@ public final class Workers {
     /** A lock timeout after the commit makes the outcome unknown, but leaves the connection intact. */
     private static boolean hasOnlyMissedALock(Database.Session session, SQLException error) {
         return error.getCause() instanceof SQLException cause
-                && session.dialect().classify(cause) == Dialect.ErrorKind.LOCKED
+                && session.dialect().classify(cause) == PostgresDialect.ErrorKind.LOCKED
                 && Database.isRolledBack(session, cause);
     }
 
@@ -159,7 +159,7 @@ public final class Workers {
             } catch (SQLException e) {
                 boolean rolledBack = Database.isRolledBack(session, e);
                 reusable = rolledBack
-                        ? session.dialect().classify(e) != Dialect.ErrorKind.READ_ONLY
+                        ? session.dialect().classify(e) != PostgresDialect.ErrorKind.READ_ONLY
                         : hasOnlyMissedALock(session, e);
                 if (!reusable) {
                     pool.discardConnections(); // the others probably lead to the same server

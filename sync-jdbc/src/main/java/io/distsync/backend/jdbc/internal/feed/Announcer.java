@@ -4,7 +4,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.jdbc.internal.connection.Workers;
-import io.distsync.backend.jdbc.internal.dialect.LogRecord;
+import io.distsync.backend.jdbc.internal.postgres.LogRecord;
 import io.distsync.time.Scheduler;
 import io.distsync.version.Version;
 import java.time.Duration;

@@ -12,9 +12,6 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
-import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.LogRecord;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Limits;
@@ -37,8 +34,34 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the functions for the inventory, backups and restores. */
-record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
+/**
+ * Calls the functions for the inventory, backups and restores. Its reads never wait for a locked topic.
+ *
+ * <p>The class is long because it holds the text of its statements.
+ */
+public record PostgresAdmin(PostgresDialect dialect) {
+
+    /**
+     * A name in the tables, which may belong to another prefix or to a dropped topic.
+     *
+     * @param used whether the topic has a change or a fence
+     */
+    public record Name(String stored, boolean used) {}
+
+    /**
+     * The start of a snapshot.
+     *
+     * @param dialect runs its calls inside the transaction of the snapshot
+     * @param millis the time of the server
+     */
+    public record Moment(PostgresDialect dialect, long millis) {}
+
+    /** The result of one step of a purge. */
+    public enum Purge {
+        REFUSED,
+        UNFINISHED,
+        DONE
+    }
 
     /**
      * One statement suffices for a purge: if the head is unchanged after the wait for its lock, the
@@ -116,7 +139,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 SELECT count(*), bool_or(renewable) AS renewable FROM @schema@.sync_entry
                 WHERE details.longest_ttl > 0 AND deadline BETWEEN 0 AND (SELECT @schema@.sync_now()) AND topic || '' = ?) ended""";
 
-    @Override
+    /** Returns the first names from {@code low} (inclusive) to {@code high} (exclusive), in the order of their characters. */
     public List<Name> names(Connection connection, String low, String high, int limit) throws SQLException {
         return dialect.call(
                 connection,
@@ -126,7 +149,6 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 PostgresAdmin::toNames);
     }
 
-    @Override
     public Optional<TopicDetails> describe(Connection connection, String topic) throws SQLException {
         return dialect.call(
                 connection,
@@ -136,7 +158,6 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 row -> row.next() ? Optional.of(toDetails(row)) : Optional.empty());
     }
 
-    @Override
     public OptionalLong count(Connection connection, String topic) throws SQLException {
         return dialect.call(
                 connection,
@@ -153,7 +174,6 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 });
     }
 
-    @Override
     public TimedPage peek(Connection connection, String topic, Selection selection, int maxBytes) throws SQLException {
         return dialect.call(
                 connection,
@@ -163,7 +183,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 PostgresAdmin::toPage);
     }
 
-    @Override
+    /** Begins a read-only transaction that sees one snapshot. The caller ends it. */
     public Moment beginSnapshot(Connection connection) throws SQLException {
         String begin = BEGIN_SNAPSHOT + START_SNAPSHOT;
         long deadline = System.nanoTime() + JdbcSettings.SETUP_TIMEOUT.toNanos();
@@ -175,7 +195,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                     return new Moment(dialect.insideTransaction(), row.getLong(1));
                 }
             } catch (SQLException e) {
-                if (dialect.classify(e) != Dialect.ErrorKind.LOCKED) {
+                if (dialect.classify(e) != PostgresDialect.ErrorKind.LOCKED) {
                     throw e;
                 }
             }
@@ -186,7 +206,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                         + " s; a transaction holds their event store, or an import is still moving");
     }
 
-    @Override
+    /** Begins such a transaction on a read-only server, where staged events cannot move. Fails if there are any. */
     public Moment beginStaleSnapshot(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             String sql = inSchema(BEGIN_SNAPSHOT + ACCEPT_READ_ONLY + START_SNAPSHOT);
@@ -210,7 +230,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
         return last;
     }
 
-    @Override
+    /** Implements {@link io.distsync.backend.StoreSnapshot#entries}, from the key {@code low} (inclusive). */
     public TimedPage storedEntries(Connection connection, String topic, String low, int maxBytes, long nowMillis)
             throws SQLException {
         return dialect.call(
@@ -226,7 +246,6 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 PostgresAdmin::toPage);
     }
 
-    @Override
     public Version positionBefore(Connection connection, String topic, int changes) throws SQLException {
         return dialect.call(
                 connection,
@@ -236,7 +255,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 row -> row.next() ? PostgresReplies.versions(row, "version").get(0) : Version.ABSENT);
     }
 
-    @Override
+    /** Returns the first fences from the name {@code low} (inclusive). The cursor of the page is its last name. */
     public FenceListing fences(Connection connection, String topic, String low, int limit) throws SQLException {
         return dialect.call(
                 connection,
@@ -246,8 +265,8 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 rows -> toFences(rows, limit));
     }
 
-    @Override
-    public boolean load(Connection connection, String topic, TopicPart part, Dialect.Locking locking)
+    /** Stores a part whose log is an unbroken chain of whole commits. */
+    public boolean load(Connection connection, String topic, TopicPart part, PostgresDialect.Locking locking)
             throws SQLException {
         return dialect.call(
                 connection,
@@ -265,8 +284,8 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 row -> PostgresDialect.only(row).getBoolean(1));
     }
 
-    @Override
-    public void raiseEpoch(Connection connection, long minimum, Dialect.Locking locking) throws SQLException {
+    /** Raises the lowest epoch of later changes, for every prefix. */
+    public void raiseEpoch(Connection connection, long minimum, PostgresDialect.Locking locking) throws SQLException {
         dialect.call(
                 connection,
                 dialect.callOf("sync_raise_epoch", 2),
@@ -275,7 +294,7 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 ResultSet::next);
     }
 
-    @Override
+    /** Returns the highest of the raised epoch and the epochs of dropped topics, for every prefix. */
     public long epochFloor(Connection connection) throws SQLException {
         return dialect.call(
                 connection,
@@ -285,8 +304,9 @@ record PostgresAdmin(PostgresDialect dialect) implements AdminStatements {
                 row -> PostgresDialect.only(row).getLong(1));
     }
 
-    @Override
-    public Purge purge(Connection connection, String topic, Version head, long idleMillis, Dialect.Locking locking)
+    /** Makes one bounded step of {@link io.distsync.backend.StoreAdmin#purge}, starting with the oldest commits. */
+    public Purge purge(
+            Connection connection, String topic, Version head, long idleMillis, PostgresDialect.Locking locking)
             throws SQLException {
         return dialect.call(
                 connection,

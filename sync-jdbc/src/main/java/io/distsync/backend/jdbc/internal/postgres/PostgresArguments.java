@@ -6,8 +6,6 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
 import io.distsync.backend.TopicOptions;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.LogRecord;
 import io.distsync.backend.support.KeyRange;
 import io.distsync.version.Version;
 import java.sql.PreparedStatement;
@@ -73,7 +71,7 @@ final class PostgresArguments {
         return integer(Math.toIntExact(value.toMillis()));
     }
 
-    PostgresArguments locking(Dialect.Locking locking) throws SQLException {
+    PostgresArguments locking(PostgresDialect.Locking locking) throws SQLException {
         return bool(locking.joined()).millis(locking.timeout());
     }
 

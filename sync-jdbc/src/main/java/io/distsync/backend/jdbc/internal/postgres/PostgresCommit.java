@@ -2,9 +2,6 @@ package io.distsync.backend.jdbc.internal.postgres;
 
 import io.distsync.backend.Check;
 import io.distsync.backend.Commit;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.LogRecord;
-import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import io.distsync.error.RejectedException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,8 +51,12 @@ final class PostgresCommit {
     }
 
     /** Runs the statement. The binder supplies the arguments that follow the call. */
-    PlaceTable.Reply send(
-            Connection connection, String topic, Commit commit, Dialect.Locking locking, PostgresDialect.Binder rest)
+    PostgresPlaces.Reply send(
+            Connection connection,
+            String topic,
+            Commit commit,
+            PostgresDialect.Locking locking,
+            PostgresDialect.Binder rest)
             throws SQLException {
         List<LogRecord.Step> steps = LogRecord.steps(commit);
         boolean fast = !locking.joined() && PostgresArguments.isUpdate(commit);
@@ -85,7 +86,7 @@ final class PostgresCommit {
                                             .text(topic)
                                             .commit(commit, steps, knownEpoch)
                                             .locking(locking)),
-                    rows -> new PlaceTable.Reply(
+                    rows -> new PostgresPlaces.Reply(
                             PostgresReplies.commit(rows, commit, steps, contended::add), contended));
         } catch (PSQLException e) {
             ServerErrorMessage error = e.getServerErrorMessage();

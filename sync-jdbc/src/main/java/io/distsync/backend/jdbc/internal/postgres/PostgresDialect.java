@@ -7,13 +7,10 @@ import io.distsync.backend.CommitResult;
 import io.distsync.backend.History;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Page;
+import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
-import io.distsync.backend.jdbc.internal.dialect.AdminStatements;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.Dialect.Payloads;
-import io.distsync.backend.jdbc.internal.dialect.EvictionTable;
-import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
-import io.distsync.backend.jdbc.internal.dialect.StagingTable;
+import io.distsync.backend.jdbc.internal.JdbcSettings;
+import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
 import java.io.IOException;
 import java.sql.Connection;
@@ -39,8 +36,101 @@ import org.postgresql.PGNotification;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLWarning;
 
-/** Calls the functions whose sources are in {@code src/main/sql}. */
-public final class PostgresDialect implements Dialect {
+/**
+ * The operations on the tables of one schema, which call the functions in {@code src/main/sql}. Each call is atomic and
+ * takes one round trip. It commits unless its {@link Locking} is joined. All topic names are
+ * {@linkplain JdbcSettings#stored stored names}. Thread-safe.
+ *
+ * <p>The class is long because it holds each statement with its contract and the type of its result.
+ */
+public final class PostgresDialect {
+
+    /**
+     * Specifies how a call holds its locks.
+     *
+     * @param joined whether the call runs in a transaction of the application
+     * @param timeout in a joined transaction, the time for which the client may stay idle while it holds a lock;
+     *     otherwise the time to wait for a lock
+     * @param explicit whether the timeout of a joined transaction replaces any limit that its session has
+     * @param awaitedTopics the topics whose present places go first, for at most a second
+     * @param awaitedKeys the keys whose places count, or an empty list for all keys
+     */
+    public record Locking(
+            boolean joined, Duration timeout, boolean explicit, List<String> awaitedTopics, List<String> awaitedKeys) {
+
+        public static Locking waitingFor(Duration timeout) {
+            return new Locking(false, timeout, false, List.of(), List.of());
+        }
+    }
+
+    /**
+     * The result of a read without a lock.
+     *
+     * @param page the page, or {@code null} if a selected entry must expire first
+     * @param reportUse whether the next heartbeat must report the topic, so that it does not become idle
+     * @param staged the selected payloads that the page lacks, by key, because they must move first
+     */
+    public record Read(@Nullable Page page, boolean reportUse, Map<String, Payload> staged) {}
+
+    /** The payloads that a read returns. */
+    public enum Payloads {
+        ALL,
+        /** A range ends with the entry that reaches a size. The next page may then be empty. */
+        BOUNDED,
+        /** Each payload is empty. A range passes over overdue entries, unless it has no other entry. */
+        NONE
+    }
+
+    /** A commit that {@code CommitGroups} admits, with the stored name of its topic. */
+    public record Put(String topic, Commit commit) {}
+
+    /** The outcome of the renewal of one lease. */
+    public enum Renewal {
+        RENEWED,
+        GONE,
+        /** A commit has locked the entry. */
+        BUSY
+    }
+
+    /**
+     * The reply to a heartbeat.
+     *
+     * @param incarnation a number that changes whenever the store may have lost commits
+     * @param heads the heads of the requested topics that exist
+     */
+    public record Pulse(
+            int layout, long incarnation, long serverMillis, boolean needsSweep, Map<String, Version> heads) {}
+
+    /**
+     * The result of a sweep.
+     *
+     * @param progressed whether another sweep may find more work
+     * @param heads the heads of the topics that had overdue entries
+     * @param busy the overdue keys of the topics that other transactions have locked
+     */
+    public record Sweep(boolean progressed, Map<String, Version> heads, Map<String, List<String>> busy) {}
+
+    /**
+     * The room for further connections.
+     *
+     * @param free the number of connections that the server would still accept from this user
+     * @param nodes the number of nodes on the server, at least 1
+     */
+    public record Room(int free, int nodes) {
+        public static final Room UNLIMITED = new Room(Integer.MAX_VALUE, 1);
+    }
+
+    /** The cause of an error that the server has reported. */
+    public enum ErrorKind {
+        /** The call has waited too long for a lock. */
+        LOCKED,
+        /** The server does not accept writes, but another connection may reach one that does. */
+        READ_ONLY,
+        /** The server accepts no further connection. */
+        CONNECTION_LIMIT,
+        TRANSIENT,
+        PERMANENT
+    }
 
     private static final int MAX_HISTORY_BYTES = 8 << 20;
     static final int MAX_SNAPSHOT_BYTES = 4 << 20;
@@ -113,7 +203,7 @@ public final class PostgresDialect implements Dialect {
     private final String expireAndRead;
     private final PostgresCommit commit;
     private final String commitGroup;
-    private final PlaceTable places;
+    private final PostgresPlaces places;
     private final String history;
     private final String historyWithPayloads;
     private final String renew;
@@ -161,7 +251,6 @@ public final class PostgresDialect implements Dialect {
                 + String.join(", ", Collections.nCopies(arguments, "?")) + ")";
     }
 
-    @Override
     public Read read(Connection connection, String topic, Selection selection, Payloads payloads, boolean joined)
             throws SQLException {
         return call(
@@ -172,7 +261,7 @@ public final class PostgresDialect implements Dialect {
                 rows -> PostgresReplies.read(rows, selection, payloads));
     }
 
-    @Override
+    /** Locks the head, expires the overdue entries of the selection and reads the others. */
     public Page expireAndRead(
             Connection connection, String topic, Selection selection, Payloads payloads, Locking locking)
             throws SQLException {
@@ -194,13 +283,16 @@ public final class PostgresDialect implements Dialect {
         };
     }
 
-    @Override
+    /** Evaluates a commit, and throws a {@link RejectedException} if the contract rejects it. */
     public CommitResult commit(Connection connection, String topic, Commit request, Locking locking)
             throws SQLException {
         return commit.send(connection, topic, request, locking, arguments -> {}).result();
     }
 
-    @Override
+    /**
+     * Applies puts to different topics in one transaction, and returns their results by topic. It never waits for a head, and
+     * may skip any put, which then has neither an effect nor a result. It skips the topics that have places.
+     */
     public Map<String, CommitResult> commitGroup(Connection connection, List<Put> puts, Locking locking)
             throws SQLException {
         PostgresGroup group = new PostgresGroup(puts);
@@ -212,12 +304,11 @@ public final class PostgresDialect implements Dialect {
                 group::read);
     }
 
-    @Override
     public History history(Connection connection, String topic, Version after, int limit) throws SQLException {
         return readLog(connection, history, topic, after, limit);
     }
 
-    @Override
+    /** Reads the log, and completes the writes of a keys-only log with the payloads that their entries still have. */
     public History historyWithPayloads(Connection connection, String topic, Version after, int limit)
             throws SQLException {
         return readLog(connection, historyWithPayloads, topic, after, limit);
@@ -237,7 +328,7 @@ public final class PostgresDialect implements Dialect {
                 rows -> PostgresReplies.history(rows, after));
     }
 
-    @Override
+    /** Renews leases without locking a head. Only a call for a single lease waits for a commit. */
     public List<Renewal> renew(Connection connection, List<Lease> leases, Locking locking) throws SQLException {
         String outcomes = call(
                 connection,
@@ -256,7 +347,7 @@ public final class PostgresDialect implements Dialect {
                 .toList();
     }
 
-    @Override
+    /** Locks the heads in the given order, in a joined transaction. */
     public void lock(Connection connection, List<String> topics, Locking locking) throws SQLException {
         call(
                 connection,
@@ -266,7 +357,7 @@ public final class PostgresDialect implements Dialect {
                 ResultSet::next);
     }
 
-    @Override
+    /** Raises and locks a fence in a joined transaction, and returns the recorded token. */
     public Version raiseFence(Connection connection, String topic, String name, Version token, Locking locking)
             throws SQLException {
         return call(
@@ -283,7 +374,7 @@ public final class PostgresDialect implements Dialect {
                 row -> PostgresReplies.version(only(row)));
     }
 
-    @Override
+    /** Reads the heads of the topics and records that they are in use. Never waits for a lock. */
     public Pulse heartbeat(Connection connection, Collection<String> topics) throws SQLException {
         return call(
                 connection,
@@ -293,7 +384,11 @@ public final class PostgresDialect implements Dialect {
                 row -> PostgresReplies.heartbeat(only(row), schema));
     }
 
-    @Override
+    /**
+     * Expires some overdue entries and drops some idle topics, of every prefix.
+     *
+     * @param secondLook the time between finding a topic idle and dropping it
+     */
     public Sweep sweep(Connection connection, Duration secondLook, Locking locking) throws SQLException {
         return call(
                 connection,
@@ -303,7 +398,7 @@ public final class PostgresDialect implements Dialect {
                 PostgresReplies::sweep);
     }
 
-    @Override
+    /** Returns the wall clock of the server. Needs no tables. */
     public Instant readClock(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = only(statement.executeQuery(READ_CLOCK))) {
@@ -311,27 +406,27 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    @Override
-    public EvictionTable evictions() {
+    /** Returns the operations on the table of cache invalidations. */
+    public PostgresEvictions evictions() {
         return new PostgresEvictions(this, schema);
     }
 
-    @Override
-    public PlaceTable places() {
+    /** Returns the operations on the queues of turns. */
+    public PostgresPlaces places() {
         return places;
     }
 
-    @Override
-    public StagingTable staging() {
+    /** Returns the operations on staged appends. */
+    public PostgresStaging staging() {
         return new PostgresStaging(this);
     }
 
-    @Override
-    public AdminStatements admin() {
+    /** Returns the operations for the inventory, backups and restores. */
+    public PostgresAdmin admin() {
         return new PostgresAdmin(this);
     }
 
-    @Override
+    /** Sends a message to the connections that listen to a channel. */
     public void send(Connection connection, String channel, List<String> lines) throws SQLException {
         List<String> messages = new ArrayList<>();
         StringBuilder message = new StringBuilder();
@@ -350,24 +445,24 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    @Override
+    /** Returns whether a pooler has accepted the connection, in any of its modes. */
     public boolean isPooled() {
         return pooled;
     }
 
-    @Override
+    /** Returns whether a pooler moves these connections between sessions of the server. It may miss that under load. */
     public boolean sharesSessions(Connection first, Connection second) throws SQLException {
         return pooled && PostgresPooler.sharesSessions(first, second);
     }
 
-    @Override
+    /** Makes the connection receive the messages of this channel, and of no other. */
     public void listen(Connection connection, String channel) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("UNLISTEN *; LISTEN " + PostgresSchema.quote(channel));
         }
     }
 
-    @Override
+    /** Waits for messages, and returns their lines. The list is empty after the timeout. */
     public List<String> receive(Connection connection, Duration timeout) throws SQLException {
         int millis = (int) Math.max(1, timeout.toMillis()); // 0 would wait for ever
         PGNotification[] notifications = connection.unwrap(PGConnection.class).getNotifications(millis);
@@ -378,22 +473,22 @@ public final class PostgresDialect implements Dialect {
                         .toList();
     }
 
-    @Override
+    /** Returns the schema of the tables. */
     public String schema() {
         return schema;
     }
 
-    @Override
+    /** Returns the channel on which the nodes of this store announce new heads. */
     public String channel() {
         return "distsync_" + Integer.toHexString(schema.hashCode());
     }
 
-    @Override
+    /** Returns the driver's connection behind any pool or proxy, or {@code null} if it belongs to another product. */
     public @Nullable Object physical(Connection connection) throws SQLException {
         return connection.isWrapperFor(PGConnection.class) ? connection.unwrap(PGConnection.class) : null;
     }
 
-    @Override
+    /** Returns a text that is equal only for connections to one database of one running server. Needs no tables. */
     public String identify(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement(); // the driver never names it
                 ResultSet row = only(statement.executeQuery(IDENTIFY))) {
@@ -401,7 +496,7 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    @Override
+    /** Returns facts for operators. */
     public Map<String, String> describe(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(DESCRIBE);
                 ResultSet row = only(statement.executeQuery())) {
@@ -413,27 +508,30 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    @Override
+    /** Returns the ids of the transactions of all nodes that wait for a standby to confirm their commit. */
     public Set<String> unconfirmedCommits(Connection connection) throws SQLException {
         return PostgresStandby.waitingCommits(connection, PostgresSchema.quote(schema));
     }
 
-    @Override
+    /** Returns the topics that have an entry whose expiry is due. */
     public Set<String> overdueTopics(Connection connection) throws SQLException {
         return PostgresStandby.overdueTopics(connection, PostgresSchema.quote(schema));
     }
 
-    @Override
+    /**
+     * Measures the room on the server.
+     *
+     * @param register whether other nodes should count this session as a node until it ends
+     */
     public Room measureRoom(Connection connection, boolean register) throws SQLException {
         return PostgresRoom.measure(connection, register);
     }
 
-    @Override
+    /** Returns whether the server has sent the error, as opposed to the driver. */
     public boolean isFromServer(SQLException error) {
         return error instanceof PSQLException postgres && postgres.getServerErrorMessage() != null;
     }
 
-    @Override
     public ErrorKind classify(SQLException error) {
         String state = String.valueOf(error.getSQLState());
         if (state.equals("55P03")) {

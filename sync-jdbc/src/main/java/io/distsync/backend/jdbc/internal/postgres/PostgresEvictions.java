@@ -1,7 +1,7 @@
 package io.distsync.backend.jdbc.internal.postgres;
 
 import io.distsync.backend.Payload;
-import io.distsync.backend.jdbc.internal.dialect.EvictionTable;
+import io.distsync.backend.jdbc.internal.JdbcSettings;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -11,15 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Calls the functions for the table {@code sync_eviction}. */
-record PostgresEvictions(PostgresDialect dialect, String schema) implements EvictionTable {
+/** Calls the functions for the table {@code sync_eviction}, which serves the {@code Outbox}. */
+public record PostgresEvictions(PostgresDialect dialect, String schema) {
+
+    /** The messages of one transaction for one {@linkplain JdbcSettings#stored stored topic}. */
+    public record Row(long id, String topic, List<Payload> messages) {}
 
     private static final String IS_WRITABLE = """
             SELECT FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
             WHERE n.nspname = ?::text AND c.relname = 'sync_eviction'
                 AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'INSERT')""";
 
-    @Override
+    /** Returns whether the connection finds the table and may insert into it. A refusal does not abort its transaction. */
     public boolean isWritable(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(IS_WRITABLE)) {
             new PostgresArguments(statement).text(schema);
@@ -29,7 +32,7 @@ record PostgresEvictions(PostgresDialect dialect, String schema) implements Evic
         }
     }
 
-    @Override
+    /** Inserts a row in the transaction of the application, unless that transaction is read-only. */
     public void insert(Connection connection, Row row, Duration dueAfter) throws SQLException {
         dialect.call(
                 connection,
@@ -43,7 +46,7 @@ record PostgresEvictions(PostgresDialect dialect, String schema) implements Evic
                 ResultSet::next);
     }
 
-    @Override
+    /** Returns due rows of every prefix, and makes them due again later. */
     public List<Row> claim(Connection connection, int limit, Duration dueAfter) throws SQLException {
         return dialect.call(
                 connection,
@@ -65,7 +68,6 @@ record PostgresEvictions(PostgresDialect dialect, String schema) implements Evic
         return rows;
     }
 
-    @Override
     public void delete(Connection connection, List<Long> ids) throws SQLException {
         dialect.call(
                 connection,
@@ -76,7 +78,7 @@ record PostgresEvictions(PostgresDialect dialect, String schema) implements Evic
                 ResultSet::next);
     }
 
-    @Override
+    /** Returns whether a statement has failed because an earlier one had aborted the transaction. */
     public boolean wasAborted(SQLException error) {
         return "25P02".equals(error.getSQLState());
     }

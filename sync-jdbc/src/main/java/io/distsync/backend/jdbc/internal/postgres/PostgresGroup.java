@@ -5,8 +5,6 @@ import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.TopicOptions;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.LogRecord;
 import io.distsync.version.Version;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,13 +16,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The arguments and the reply of {@code sync_commit_group}. */
-record PostgresGroup(List<Dialect.Put> puts) {
+record PostgresGroup(List<PostgresDialect.Put> puts) {
 
     private static final long NONE = -1;
 
     /** Binds all arguments before the timeout. */
     PostgresArguments bind(PostgresArguments arguments) throws SQLException {
-        arguments.texts(puts.stream().map(Dialect.Put::topic).toList());
+        arguments.texts(puts.stream().map(PostgresDialect.Put::topic).toList());
         arguments.byteArrays(bytes(commit -> StoredText.encode(mutation(commit).key())));
         arguments.byteArrays(bytes(commit -> mutation(commit).payload().bytes()));
         arguments.byteArrays(bytes(commit -> StoredText.encodeHeaders(commit.headers())));
@@ -40,18 +38,21 @@ record PostgresGroup(List<Dialect.Put> puts) {
     Map<String, CommitResult> read(ResultSet rows) throws SQLException {
         Map<String, CommitResult> results = new HashMap<>();
         while (rows.next()) {
-            Dialect.Put put = puts.get(rows.getInt("index"));
+            PostgresDialect.Put put = puts.get(rows.getInt("index"));
             results.put(put.topic(), PostgresReplies.committed(rows, put.commit()));
         }
         return results;
     }
 
     private byte[][] bytes(Function<Commit, byte @Nullable []> value) {
-        return puts.stream().map(Dialect.Put::commit).map(value).toArray(byte[][]::new);
+        return puts.stream().map(PostgresDialect.Put::commit).map(value).toArray(byte[][]::new);
     }
 
     private long[] numbers(Function<Commit, LongStream> values) {
-        return puts.stream().map(Dialect.Put::commit).flatMapToLong(values).toArray();
+        return puts.stream()
+                .map(PostgresDialect.Put::commit)
+                .flatMapToLong(values)
+                .toArray();
     }
 
     private static Mutation.Put mutation(Commit commit) {

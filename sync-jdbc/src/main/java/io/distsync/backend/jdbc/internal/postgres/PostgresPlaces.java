@@ -1,12 +1,11 @@
 package io.distsync.backend.jdbc.internal.postgres;
 
 import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
 import io.distsync.backend.Page;
 import io.distsync.backend.Selection;
 import io.distsync.backend.Turns;
 import io.distsync.backend.Turns.Place;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,12 +13,27 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Calls the functions of {@code turns.sql} and {@code waits.sql}. */
-final class PostgresPlaces implements PlaceTable {
+/**
+ * Calls the functions of {@code turns.sql} and {@code waits.sql}, for the queues of turns and the queues of entries. The
+ * rules of {@link PostgresDialect} apply.
+ */
+public final class PostgresPlaces {
+
+    /**
+     * The reply to a request.
+     *
+     * @param ahead the number of earlier places that share a key with the place
+     * @param entries present if the place has the turn
+     */
+    public record Standing(int ahead, Optional<Page> entries) {}
+
+    /** The result of a commit, with those of its keys for which others wait. */
+    public record Reply(CommitResult result, Set<String> contended) {}
 
     private final PostgresDialect dialect;
     private final PostgresCommit commit;
@@ -57,7 +71,7 @@ final class PostgresPlaces implements PlaceTable {
                 + "EXISTS (SELECT FROM reply WHERE tag = 'committed')) key";
     }
 
-    @Override
+    /** Appends or renews a place. Waits neither for a head nor for the disk. */
     public Standing request(Connection connection, String topic, Place place) throws SQLException {
         return dialect.call(
                 connection,
@@ -67,7 +81,7 @@ final class PostgresPlaces implements PlaceTable {
                 rows -> standing(rows, place));
     }
 
-    @Override
+    /** Like {@link #request}, and waits for the turn in the same round trip. */
     public Standing requestAndAwait(Connection connection, String topic, Place place, Duration wait)
             throws SQLException {
         PostgresDialect.Binder binder = arguments -> {
@@ -86,12 +100,12 @@ final class PostgresPlaces implements PlaceTable {
         int ahead = PostgresDialect.only(rows).getInt("index");
         Page entries = ahead > 0
                 ? null
-                : PostgresReplies.read(rows, Selection.keys(place.keys()), Dialect.Payloads.ALL)
+                : PostgresReplies.read(rows, Selection.keys(place.keys()), PostgresDialect.Payloads.ALL)
                         .page();
         return new Standing(ahead, Optional.ofNullable(entries));
     }
 
-    @Override
+    /** Waits and reads for {@link Turns#awaitRemovals}. The result is empty if an entry must expire first. */
     public Optional<Page> awaitRemovals(Connection connection, String topic, Turns.QueuedEntry entry, Duration wait)
             throws SQLException {
         return dialect.call(
@@ -107,12 +121,12 @@ final class PostgresPlaces implements PlaceTable {
                         .bigint(entry.known().revision())
                         .range(entry.selection())
                         .millis(wait),
-                rows -> Optional.ofNullable(PostgresReplies.read(rows, entry.selection(), Dialect.Payloads.ALL)
+                rows -> Optional.ofNullable(PostgresReplies.read(rows, entry.selection(), PostgresDialect.Payloads.ALL)
                         .page()));
     }
 
-    @Override
-    public Reply commitToQueue(Connection connection, String topic, Commit sent, Dialect.Locking locking)
+    /** Evaluates a commit to a queue of entries. A removed key is contended if a waiter needs its notice. */
+    public Reply commitToQueue(Connection connection, String topic, Commit sent, PostgresDialect.Locking locking)
             throws SQLException {
         byte[][] removed = StoredText.encode(List.copyOf(sent.keys()));
         return commitToQueue.send(
@@ -124,7 +138,7 @@ final class PostgresPlaces implements PlaceTable {
                         arguments.text(topic).byteArrays(removed).text(topic).byteArrays(removed));
     }
 
-    @Override
+    /** Ends a place, and announces the next turns. */
     public void leave(Connection connection, String topic, Place place) throws SQLException {
         dialect.call(
                 connection,
@@ -134,18 +148,19 @@ final class PostgresPlaces implements PlaceTable {
                 ResultSet::next);
     }
 
-    @Override
+    /** Deletes the expired places of all topics. */
     public void sweep(Connection connection) throws SQLException {
         dialect.call(connection, dialect.callOf("sync_sweep_places", 0), false, arguments -> {}, ResultSet::next);
     }
 
-    @Override
-    public Reply commit(Connection connection, String topic, Commit sent, Dialect.Locking locking) throws SQLException {
+    /** Evaluates a commit, and ends the turns that it uses. */
+    public Reply commit(Connection connection, String topic, Commit sent, PostgresDialect.Locking locking)
+            throws SQLException {
         return commit.send(connection, topic, sent, locking, arguments -> bind(arguments, topic, sent));
     }
 
-    @Override
-    public Reply commitAndAnnounce(Connection connection, String topic, Commit sent, Dialect.Locking locking)
+    /** Like {@link #commit}. A second transaction in the same round trip announces the head and the next turns. */
+    public Reply commitAndAnnounce(Connection connection, String topic, Commit sent, PostgresDialect.Locking locking)
             throws SQLException {
         try {
             return commitAndAnnounce.send(

@@ -13,8 +13,6 @@ import io.distsync.backend.Page;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.Selection;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.LogRecord;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.nio.ByteBuffer;
@@ -101,20 +99,22 @@ final class PostgresReplies {
         }
     }
 
-    static Dialect.Read read(ResultSet rows, Selection selection, Dialect.Payloads payloads) throws SQLException {
+    static PostgresDialect.Read read(ResultSet rows, Selection selection, PostgresDialect.Payloads payloads)
+            throws SQLException {
         Selected selected = new Selected();
         while (rows.next()) {
             selected.add(rows.getString("tag"), rows);
         }
         Page page = selected.toPage(selection);
         boolean needsLock = selected.overdue > 0;
-        if (payloads == Dialect.Payloads.BOUNDED && selected.payloadBytes >= PostgresDialect.MAX_SNAPSHOT_BYTES) {
+        if (payloads == PostgresDialect.Payloads.BOUNDED
+                && selected.payloadBytes >= PostgresDialect.MAX_SNAPSHOT_BYTES) {
             page = new Page(page.head(), page.entries(), true);
-        } else if (payloads == Dialect.Payloads.NONE && selection instanceof Selection.Range range) {
+        } else if (payloads == PostgresDialect.Payloads.NONE && selection instanceof Selection.Range range) {
             page = new Page(page.head(), page.entries(), selected.entries.size() + selected.overdue > range.limit());
             needsLock = page.more() && page.entries().isEmpty();
         }
-        return new Dialect.Read(needsLock ? null : page, selected.reportUse, selected.staged);
+        return new PostgresDialect.Read(needsLock ? null : page, selected.reportUse, selected.staged);
     }
 
     static CommitResult commit(ResultSet rows, Commit commit, List<LogRecord.Step> steps, Consumer<String> contended)
@@ -191,7 +191,7 @@ final class PostgresReplies {
         return page.toHistory();
     }
 
-    static Dialect.Pulse heartbeat(ResultSet row, String schema) throws SQLException {
+    static PostgresDialect.Pulse heartbeat(ResultSet row, String schema) throws SQLException {
         PostgresSchema.checkLayout(schema, row.getInt("layout"), row.getInt("oldest_layout"));
         PostgresSchema.requireMigrated(schema, row.getInt("layout"));
         Map<String, Version> heads = new HashMap<>();
@@ -203,7 +203,7 @@ final class PostgresReplies {
                 heads.put(names[i], new Version(numbers[i][0], numbers[i][1], numbers[i][2]));
             }
         }
-        return new Dialect.Pulse(
+        return new PostgresDialect.Pulse(
                 row.getInt("layout"),
                 row.getLong("incarnation"),
                 row.getLong("now"),
@@ -211,7 +211,7 @@ final class PostgresReplies {
                 heads);
     }
 
-    static Dialect.Sweep sweep(ResultSet rows) throws SQLException {
+    static PostgresDialect.Sweep sweep(ResultSet rows) throws SQLException {
         Map<String, Version> heads = new HashMap<>();
         Map<String, List<String>> busy = new HashMap<>();
         boolean progressed = false;
@@ -229,7 +229,7 @@ final class PostgresReplies {
             }
             progressed |= busyKeys == null;
         }
-        return new Dialect.Sweep(progressed, heads, busy);
+        return new PostgresDialect.Sweep(progressed, heads, busy);
     }
 
     static Version version(ResultSet row) throws SQLException {

@@ -1,6 +1,5 @@
 package io.distsync.backend.jdbc.internal.postgres;
 
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -29,16 +28,16 @@ final class PostgresRoom {
 
     private PostgresRoom() {}
 
-    /** Implements {@link Dialect#measureRoom}. A server that hides the numbers counts as unlimited. */
-    static Dialect.Room measure(Connection connection, boolean register) throws SQLException {
+    /** Implements {@link PostgresDialect#measureRoom}. A server that hides the numbers counts as unlimited. */
+    static PostgresDialect.Room measure(Connection connection, boolean register) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(MEASURE)) {
             statement.setBoolean(1, register);
             try (ResultSet row = PostgresDialect.only(statement.executeQuery())) {
-                return new Dialect.Room(Math.max(0, row.getInt(1)), row.getInt(2));
+                return new PostgresDialect.Room(Math.max(0, row.getInt(1)), row.getInt(2));
             }
         } catch (SQLException e) {
             if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                return Dialect.Room.UNLIMITED;
+                return PostgresDialect.Room.UNLIMITED;
             }
             throw e;
         }

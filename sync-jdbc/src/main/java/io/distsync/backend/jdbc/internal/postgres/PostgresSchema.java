@@ -3,7 +3,6 @@ package io.distsync.backend.jdbc.internal.postgres;
 import io.distsync.backend.jdbc.JdbcSetupException;
 import io.distsync.backend.jdbc.internal.JdbcLogEvent;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
 import io.distsync.error.RejectedException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -96,7 +95,8 @@ public final class PostgresSchema {
      *
      * @throws JdbcSetupException if the database or its schema is unsuitable
      */
-    public static Dialect open(Connection connection, boolean pooled, JdbcSettings settings) throws SQLException {
+    public static PostgresDialect open(Connection connection, boolean pooled, JdbcSettings settings)
+            throws SQLException {
         if ("true".equals(queryText(connection, "SELECT pg_is_in_recovery()::text"))) {
             throw new SQLException("the server is a standby, but distsync needs the primary", "25006");
         }
@@ -132,7 +132,7 @@ public final class PostgresSchema {
     }
 
     /** Checks the schema of a read-only server. Returns {@code null} if the server is writable. */
-    public static @Nullable Dialect openIfReadOnly(Connection connection, boolean pooled, JdbcSettings settings)
+    public static @Nullable PostgresDialect openIfReadOnly(Connection connection, boolean pooled, JdbcSettings settings)
             throws SQLException {
         if (!"on".equals(queryText(connection, "SHOW transaction_read_only"))) {
             return null;

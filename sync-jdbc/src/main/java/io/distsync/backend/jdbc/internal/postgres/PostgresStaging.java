@@ -5,25 +5,48 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.Selection;
 import io.distsync.backend.StagingArea;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.StagingTable;
+import io.distsync.version.Version;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Calls the functions for the table {@code sync_staged}. */
-record PostgresStaging(PostgresDialect dialect) implements StagingTable {
+/** Calls the functions for staged appends, in the table {@code sync_staged}. */
+public record PostgresStaging(PostgresDialect dialect) {
+
+    /**
+     * The locks of one append.
+     *
+     * @param held whether the transaction is known to have locked the stream
+     * @param fences the sorted names
+     */
+    public record Request(String prefix, boolean held, String turnKey, List<String> fences) {}
+
+    /**
+     * The result of a read.
+     *
+     * @param ticket a place in the order behind all committed appends
+     * @param entries at least the selected entries, moved or not
+     */
+    public record Found(long ticket, Map<String, Version> fences, NavigableMap<String, Entry> entries) {}
+
+    /** Identifies an append within its transaction. */
+    public record Row(String address, long id) {}
+
+    /** The result of one step of a move. */
+    public record Moved(boolean more, Version head) {}
 
     private static final String HAS_STARTED = """
             SELECT EXISTS (SELECT FROM {schema}.sync_staged, {schema}.sync_store
                 WHERE topic = '' AND key = '' AND payload = '{}' AND layout > 1)
             WHERE NOT {schema}.sync_is_frozen()""";
 
-    @Override
+    /** Returns whether every open writer respects the locks of streams, so that transactions may stage. */
     public boolean start(Connection connection) throws SQLException {
         return dialect.call(
                 connection,
@@ -33,7 +56,7 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 row -> PostgresDialect.only(row).getBoolean(1));
     }
 
-    @Override
+    /** Returns in a joined transaction whether a {@link #start} has succeeded. The result is empty as for {@link #lock}. */
     public Optional<Boolean> hasStarted(Connection connection) throws SQLException {
         return dialect.call(
                 connection,
@@ -43,8 +66,8 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 row -> row.next() ? Optional.of(row.getBoolean(1)) : Optional.empty());
     }
 
-    @Override
-    public Optional<Found> lock(Connection connection, String topic, Request request, Dialect.Locking locking)
+    /** Locks a stream and reads its last entry. The result is empty if the transaction cannot see the latest commits. */
+    public Optional<Found> lock(Connection connection, String topic, Request request, PostgresDialect.Locking locking)
             throws SQLException {
         return dialect.call(
                 connection,
@@ -60,7 +83,7 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 PostgresStaging::toFound);
     }
 
-    @Override
+    /** The result is empty as for {@link #lock}. */
     public Optional<Found> read(
             Connection connection, String topic, List<String> fences, Selection selection, boolean joined)
             throws SQLException {
@@ -75,7 +98,6 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 PostgresStaging::toFound);
     }
 
-    @Override
     public Row insert(
             Connection connection, String topic, long ticket, List<Mutation.Put> entries, Payload indexPart, long size)
             throws SQLException {
@@ -95,7 +117,7 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 row -> new Row(PostgresDialect.only(row).getString(1), row.getLong(2)));
     }
 
-    @Override
+    /** Returns false after a savepoint has rolled the append back. */
     public boolean contains(Connection connection, String topic, Row staged) throws SQLException {
         return dialect.call(
                 connection,
@@ -105,13 +127,13 @@ record PostgresStaging(PostgresDialect dialect) implements StagingTable {
                 row -> PostgresDialect.only(row).getBoolean(1));
     }
 
-    @Override
+    /** Waits while a backup takes its snapshot. */
     public void end(Connection connection) throws SQLException {
         dialect.call(connection, dialect.callOf("sync_end_staging", 0), true, arguments -> {}, ResultSet::next);
     }
 
-    @Override
-    public Moved move(Connection connection, String topic, Dialect.Locking locking) throws SQLException {
+    /** Locks the head and moves the first committed appends into the topic. */
+    public Moved move(Connection connection, String topic, PostgresDialect.Locking locking) throws SQLException {
         return dialect.call(
                 connection,
                 dialect.callOf("sync_move_some", 2),

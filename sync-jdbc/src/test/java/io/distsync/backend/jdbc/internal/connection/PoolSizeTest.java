@@ -2,7 +2,7 @@ package io.distsync.backend.jdbc.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
+import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,12 +16,12 @@ class PoolSizeTest {
     @ParameterizedTest
     @CsvSource({"95, 1, 32", "9, 1, 4", "77, 10, 3", "37, 30, 1", "0, 1, 1"})
     void aBusyPoolTakesItsShareOfTheRoomThatWasMeasuredMeanwhile(int free, int nodes, int expected) {
-        size.setRoom(new Dialect.Room(free, nodes));
+        size.setRoom(new PostgresDialect.Room(free, nodes));
         size.update(true, 0);
         size.update(false, SECOND);
         assertThat(size.toGrow()).isOne();
 
-        size.setRoom(new Dialect.Room(free, nodes));
+        size.setRoom(new PostgresDialect.Room(free, nodes));
         assertThat(size.toGrow()).isEqualTo(expected);
 
         size.update(false, 6 * SECOND);
@@ -33,7 +33,7 @@ class PoolSizeTest {
     void aWaitConnectionCountsAgainstTheShare(int free, int nodes, boolean affordable, int remaining) {
         size.update(true, 0);
         size.update(true, SECOND);
-        size.setRoom(new Dialect.Room(free, nodes));
+        size.setRoom(new PostgresDialect.Room(free, nodes));
         assertThat(size.affordsWaitConnection()).isEqualTo(affordable);
 
         size.setWaitConnection(true);
@@ -56,7 +56,7 @@ class PoolSizeTest {
         size.update(true, SECOND);
         assertThat(size.dependsOnRoom()).isTrue();
 
-        size.setRoom(new Dialect.Room(37, 30));
+        size.setRoom(new PostgresDialect.Room(37, 30));
         assertThat(size.dependsOnRoom()).isFalse();
     }
 }

@@ -24,8 +24,6 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.backend.TopicPart;
 import io.distsync.backend.Turns;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
-import io.distsync.backend.jdbc.internal.dialect.Dialect;
-import io.distsync.backend.jdbc.internal.dialect.PlaceTable;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.postgres.PostgresVersion;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -193,14 +191,14 @@ class PostgresPlansTest {
 
     /** A node forms a group only by chance, so a session of the test sends it. */
     private static void commitGroup(Connection session, String round) throws SQLException {
-        Dialect dialect = new PostgresDialect("public", Duration.ZERO, true, false);
-        Dialect.Locking locking = Dialect.Locking.waitingFor(Duration.ofMinutes(1));
+        PostgresDialect dialect = new PostgresDialect("public", Duration.ZERO, true, false);
+        PostgresDialect.Locking locking = PostgresDialect.Locking.waitingFor(Duration.ofMinutes(1));
         List<Mutation> put = List.of(Mutation.put(round, Payload.ofInteger(1)));
         eventually()
                 .until(
                         () -> { // a group skips a head that a sweep holds
                             Version head = dialect.expireAndRead(
-                                            session, "map", Selection.none(), Dialect.Payloads.ALL, locking)
+                                            session, "map", Selection.none(), PostgresDialect.Payloads.ALL, locking)
                                     .head();
                             dialect.commit(
                                     session,
@@ -208,21 +206,22 @@ class PostgresPlansTest {
                                     Commit.of("map", new RequestId(2, head.revision()), head, List.of(), put),
                                     locking);
                             Commit commit = Commit.of("map", new RequestId(3, head.revision()), head, List.of(), put);
-                            return dialect.commitGroup(session, List.of(new Dialect.Put("map", commit)), locking)
+                            return dialect.commitGroup(
+                                            session, List.of(new PostgresDialect.Put("map", commit)), locking)
                                     .containsKey("map");
                         });
     }
 
     /** A single node never waits for another one, so a session of the test does. */
     private static void waitInServer(Connection session, int round) throws SQLException {
-        PlaceTable table = new PostgresDialect("public", Duration.ZERO, true, false).places();
+        PostgresPlaces table = new PostgresDialect("public", Duration.ZERO, true, false).places();
         Duration brief = Duration.ofMillis(5);
         Selection.Range earlier = new Selection.Range("", "sum", 1, Selection.Order.DESCENDING);
         Turns.QueuedEntry entry = new Turns.QueuedEntry("map", "sum", Version.ABSENT, earlier, true, earlier);
         Version head =
                 table.awaitRemovals(session, "map", entry, brief).orElseThrow().head();
         Commit release = Commit.of("map", new RequestId(4, round), head, List.of(), List.of(Mutation.delete("a")));
-        table.commitToQueue(session, "map", release, Dialect.Locking.waitingFor(Duration.ofMinutes(1)));
+        table.commitToQueue(session, "map", release, PostgresDialect.Locking.waitingFor(Duration.ofMinutes(1)));
         for (int sender = 5; sender <= 6; sender++) {
             table.requestAndAwait(
                     session, "map", new Turns.Place("map", new RequestId(sender, round), List.of("awaited")), brief);

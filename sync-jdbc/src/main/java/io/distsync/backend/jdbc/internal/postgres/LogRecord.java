@@ -1,4 +1,4 @@
-package io.distsync.backend.jdbc.internal.dialect;
+package io.distsync.backend.jdbc.internal.postgres;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Commit;
