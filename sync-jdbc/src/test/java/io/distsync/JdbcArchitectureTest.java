@@ -1,7 +1,7 @@
 package io.distsync;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -13,7 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.distsync.backend.jdbc.JdbcSetupException;
 import java.util.List;
 
-/** Keeps this module to the public API, as an outside module would be, and the parts of the backend in their order. */
+/** Keeps this module to the public API and the core's concurrency tools, and the parts of the backend in their order. */
 @AnalyzeClasses(
         packages = {"io.distsync.backend.jdbc", "io.distsync.boot.jdbc", "io.distsync.transaction.jdbc"},
         importOptions = ImportOption.DoNotIncludeTests.class)
@@ -21,6 +21,7 @@ import java.util.List;
 class JdbcArchitectureTest {
 
     private static final String JDBC = "io.distsync.backend.jdbc";
+    private static final String CONCURRENT = "io.distsync.internal.concurrent";
 
     @ArchTest
     static final ArchRule backendDependsOnTheSpiAndTheDriverOnly = classes()
@@ -38,6 +39,7 @@ class JdbcArchitectureTest {
                     JDBC + "..",
                     "io.distsync.backend.support",
                     "io.distsync.error",
+                    CONCURRENT,
                     "io.distsync.logging",
                     "io.distsync.time",
                     "io.distsync.version")
@@ -66,9 +68,18 @@ class JdbcArchitectureTest {
     @ArchTest
     static final ArchRule internalsOfOtherModulesStayOut = noClasses()
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage("io.distsync..internal..").and(resideOutsideOfPackage("io.distsync..jdbc..")))
+            .dependOnClassesThat(resideInAPackage("io.distsync..internal..")
+                    .and(resideOutsideOfPackages("io.distsync..jdbc..", CONCURRENT)))
             .because("they may change in any release");
+
+    @ArchTest
+    static final ArchRule onlyTheBackendUsesTheConcurrencyTools = noClasses()
+            .that()
+            .resideOutsideOfPackage(JDBC + "..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(CONCURRENT)
+            .because("a mode uses only the public API");
 
     @ArchTest
     static final ArchRule springStaysInTheMode = noClasses()

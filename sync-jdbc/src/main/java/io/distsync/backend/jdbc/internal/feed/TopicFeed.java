@@ -4,6 +4,7 @@ import io.distsync.backend.Change;
 import io.distsync.backend.History;
 import io.distsync.backend.Page;
 import io.distsync.backend.support.Follower;
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.HashMap;
@@ -14,6 +15,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the notices of one topic into commits for its follower. It reads each commit of another node from the log once. If it
@@ -42,10 +45,14 @@ public final class TopicFeed {
 
     private static final int MAX_EARLY_NOTICES = 1_000;
 
+    private static final Logger log = LoggerFactory.getLogger(TopicFeed.class);
+
     /** No topic has this head, so the follower reads the log when it receives it. */
     private static final Version UNKNOWN = new Version(0, Long.MAX_VALUE, 0);
 
-    private final Executor queue = new SerialQueue();
+    /** After a failed task, the next heartbeat repairs the feed. */
+    private final Mailbox queue = Mailbox.direct(failure -> log.debug("A task of a feed failed", failure));
+
     private final String topic;
     private final Follower follower;
     private final Source source;
@@ -80,7 +87,7 @@ public final class TopicFeed {
 
     /** Adopts the current state of the connection. The follower starts as soon as that state is known. */
     void start(Supplier<Feeds.State> current) {
-        queue.execute(() -> {
+        queue.post(() -> {
             if (state == Feeds.State.CONNECTING) {
                 changeState(current.get());
             }
@@ -89,7 +96,7 @@ public final class TopicFeed {
 
     /** Accepts a new state of the connection. A follower that connects reads the changes that it has missed. */
     void onState(Feeds.State next) {
-        queue.execute(() -> changeState(next));
+        queue.post(() -> changeState(next));
     }
 
     private void changeState(Feeds.State next) {
@@ -122,12 +129,12 @@ public final class TopicFeed {
      * decodes the last one, so the thread of that task could otherwise stay in the follower, and stall the feed, for a whole load.
      */
     void startRead(Runnable read) {
-        queue.execute(read);
+        queue.post(read);
     }
 
     /** Accepts a commit of this node. */
     void onCommit(List<Change> commit) {
-        queue.execute(() -> {
+        queue.post(() -> {
             if (position != null && commit.get(0).previousLink() == position.link()) {
                 deliver(commit);
                 skip();
@@ -139,17 +146,17 @@ public final class TopicFeed {
 
     /** Accepts a notice, which may arrive late or early. */
     void onNotice(Notice notice) {
-        queue.execute(() -> accept(notice));
+        queue.post(() -> accept(notice));
     }
 
     /** Accepts a head from a reply, which may arrive late. */
     void onAnnounced(Version head) {
-        queue.execute(() -> announce(head));
+        queue.post(() -> announce(head));
     }
 
     /** Accepts the head of a heartbeat while notices arrive. Those of the latest commits may still be on their way. */
     public void onHeartbeat(Version head) {
-        queue.execute(() -> {
+        queue.post(() -> {
             if (interest.coversTopic(topic) || (position != null && !head.isNewerThan(position))) {
                 onPolled(head);
             } else {
@@ -160,7 +167,7 @@ public final class TopicFeed {
 
     /** Accepts a head that the monitor has just read. An older head may reveal that the store was rewound. */
     public void onPolled(Version head) {
-        queue.execute(() -> {
+        queue.post(() -> {
             if (position == null || head.isNewerThan(position)) {
                 announce(head);
             } else if (!reading && head.link() != position.link()) {
@@ -217,8 +224,8 @@ public final class TopicFeed {
     }
 
     private void read(Version after) {
-        Follower.LogReader log = follower.wantsPayloads() ? source.logWithPayloads() : source.log();
-        await(log.history(after, Limits.MAX_PAGE), history -> {
+        Follower.LogReader reader = follower.wantsPayloads() ? source.logWithPayloads() : source.log();
+        await(reader.history(after, Limits.MAX_PAGE), history -> {
             if (history instanceof History.Changes page) {
                 deliverAll(page.changes());
                 announce(page.head());
@@ -236,7 +243,7 @@ public final class TopicFeed {
     private <R> void await(CompletionStage<R> read, Consumer<@Nullable R> handler) {
         int started = generation;
         reading = true;
-        read.whenComplete((result, failure) -> queue.execute(() -> {
+        read.whenComplete((result, failure) -> queue.post(() -> {
             if (generation == started) {
                 Version next = announced;
                 reading = false;
