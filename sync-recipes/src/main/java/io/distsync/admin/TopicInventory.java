@@ -11,6 +11,7 @@ import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.recipe.inventory.EntrySearch;
 import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.recipe.inventory.StoredValues;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -112,7 +112,7 @@ public final class TopicInventory implements ResourceKind {
 
     /** One damaged topic must not hide the others. */
     private Optional<Resource> listed(String topic, Optional<TopicDetails> details, @Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = failure == null ? null : Futures.unwrap(failure);
         if (cause instanceof RejectedException) {
             return Optional.of(Resource.builder(topic, TopicName.given(topic))
                     .problem("The store cannot read the topic: " + cause.getMessage())

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the steps of an operation on the thread that waits for it, so a loader sees its caller's transaction. */
 final class CallerThread implements Executor {
@@ -45,20 +46,18 @@ final class CallerThread implements Executor {
             Thread.currentThread().interrupt();
             throw new NotAppliedException("interrupted while reading a cache", e);
         } catch (ExecutionException e) {
-            throw unchecked(e);
+            throw unchecked(e.getCause());
         } finally {
             leave();
         }
     }
 
-    /** Returns the cause of a future's exception, or throws it if it is an error. */
-    static RuntimeException unchecked(Exception wrapper) {
-        if (wrapper.getCause() instanceof Error error) {
+    /** Returns the failure as an unchecked exception, or throws it if it is an error. */
+    static RuntimeException unchecked(@Nullable Throwable failure) {
+        if (failure instanceof Error error) {
             throw error;
         }
-        return wrapper.getCause() instanceof RuntimeException cause
-                ? cause
-                : new CompletionException(wrapper.getCause());
+        return failure instanceof RuntimeException unchecked ? unchecked : new CompletionException(failure);
     }
 
     private void runOrWait(CompletableFuture<?> result) throws InterruptedException, ExecutionException {

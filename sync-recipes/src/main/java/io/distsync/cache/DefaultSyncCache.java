@@ -10,6 +10,7 @@ import io.distsync.cache.Levels.Ticket;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.EventLoops;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.context.GrantScope;
 import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
@@ -26,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -285,8 +285,7 @@ final class DefaultSyncCache<K, V> implements SyncCache<K, V>, DeferrableCache<V
                     .join();
             Throwable failure = filled.failure();
             if (failure != null) {
-                throw CallerThread.unchecked(
-                        failure instanceof CompletionException wrapper ? wrapper : new CompletionException(failure));
+                throw CallerThread.unchecked(Futures.unwrap(failure));
             }
             if (filled.accepted()) {
                 return null;

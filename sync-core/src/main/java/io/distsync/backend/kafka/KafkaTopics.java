@@ -1,5 +1,6 @@
 package io.distsync.backend.kafka;
 
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -201,7 +202,7 @@ final class KafkaTopics {
     }
 
     private static <T> CompletionStage<T> ifMissing(Throwable failure, Supplier<CompletionStage<T>> next) {
-        Throwable cause = TopicAdmin.unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         return cause instanceof UnknownTopicOrPartitionException ? next.get() : CompletableFuture.failedFuture(cause);
     }
 
@@ -209,7 +210,7 @@ final class KafkaTopics {
     private CompletionStage<TopicDescription> describeAlternative(KafkaTopic target) {
         String name = names.alternative(target.usualName);
         return topics.describe(List.of(name)).exceptionallyCompose(failure -> {
-            Throwable cause = TopicAdmin.unwrap(failure);
+            Throwable cause = Futures.unwrap(failure);
             return CompletableFuture.failedFuture(
                     cause instanceof AuthorizationException ? new UnknownTopicOrPartitionException(name) : cause);
         });
@@ -224,7 +225,7 @@ final class KafkaTopics {
                 name, Optional.of(partitionsToCreate(target)), Optional.ofNullable(settings.replication()));
         return topics.create(topic.configs(topicSettings.initial()))
                 .handle((created, failure) -> {
-                    Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
+                    Throwable cause = failure == null ? null : Futures.unwrap(failure);
                     if (cause == null) {
                         KafkaLogEvent.BROADCAST_TOPIC_CREATED.on(log).log("Created Kafka topic {}", name);
                     }
@@ -267,7 +268,7 @@ final class KafkaTopics {
         return topics.settings(target.name)
                 .thenCombine(largestRequest, (present, largest) -> check(target, described, present, largest))
                 .handle((checked, failure) -> {
-                    Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
+                    Throwable cause = failure == null ? null : Futures.unwrap(failure);
                     if (cause != null && hidesSettings(target, cause)) {
                         log.debug("Cannot read the settings of Kafka topic {}; skipping the check", target.name, cause);
                         return usable(target, described, Map.of());
@@ -312,7 +313,7 @@ final class KafkaTopics {
                                 .log("Changed settings of Kafka topic {}: {}", target.name, changes);
                         return usable(target, described, changed);
                     }
-                    Throwable cause = TopicAdmin.unwrap(failure);
+                    Throwable cause = Futures.unwrap(failure);
                     if (cause instanceof RetriableException) {
                         return CompletableFuture.<Void>failedFuture(cause);
                     }
@@ -359,7 +360,7 @@ final class KafkaTopics {
 
     /** Records the result of an inspection and schedules the next one. */
     private void scheduleInspection(KafkaTopic target, @Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : TopicAdmin.unwrap(failure);
+        Throwable cause = failure == null ? null : Futures.unwrap(failure);
         if (cause == null) {
             target.failures = 0;
         } else if (cause instanceof AuthorizationException || cause instanceof InvalidTopicException) {

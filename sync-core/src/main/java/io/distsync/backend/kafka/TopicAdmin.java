@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -92,10 +91,5 @@ final class TopicAdmin {
                     log.debug("Failed to read the settings of broker {}", leader, failure);
                     return Long.MAX_VALUE;
                 });
-    }
-
-    /** Returns the cause of a {@link CompletionException}. */
-    static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

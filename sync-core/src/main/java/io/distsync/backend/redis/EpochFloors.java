@@ -12,6 +12,7 @@ import io.distsync.backend.redis.internal.script.ScanCursor;
 import io.distsync.backend.redis.internal.script.ScriptArguments;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.concurrent.Futures;
 import io.lettuce.core.cluster.SlotHash;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -124,7 +125,7 @@ final class EpochFloors {
     }
 
     private static CompletionStage<Void> incomplete(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         return CompletableFuture.failedFuture(new OutcomeUnknownException(
                 "the epoch may have been raised for only some topics; repeat the call: " + cause.getMessage(), cause));
     }

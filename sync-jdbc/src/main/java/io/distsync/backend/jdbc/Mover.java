@@ -11,6 +11,7 @@ import io.distsync.backend.jdbc.internal.feed.Announcer;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
 import io.distsync.backend.jdbc.internal.postgres.PostgresStaging;
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Map;
@@ -102,7 +103,7 @@ final class Mover {
             return reply.join();
         } catch (CompletionException e) {
             forgetStart();
-            Throwable cause = Lanes.cause(e);
+            Throwable cause = Futures.unwrap(e);
             String message = String.valueOf(cause.getMessage());
             throw cause instanceof NotAppliedException failure && failure.isTransient()
                     ? NotAppliedException.transientFailure(message, cause)

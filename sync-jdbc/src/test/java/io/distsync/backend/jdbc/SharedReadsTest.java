@@ -8,7 +8,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
-import io.distsync.backend.jdbc.internal.connection.Lanes;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.testsupport.net.CountingProxy;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Protocol;
@@ -127,7 +127,7 @@ class SharedReadsTest {
                         .map(entry -> entry.payload().integer())
                         .toList()
                         .toString())
-                .exceptionally(failure -> Lanes.cause(failure).getClass().getSimpleName())
+                .exceptionally(failure -> Futures.unwrap(failure).getClass().getSimpleName())
                 .toCompletableFuture();
     }
 }

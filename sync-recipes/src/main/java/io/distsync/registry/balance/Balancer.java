@@ -1,5 +1,6 @@
 package io.distsync.registry.balance;
 
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.recipe.CallResults;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.registry.balance.OutlierDetector.Ejected;
@@ -7,7 +8,6 @@ import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -116,11 +116,7 @@ public final class Balancer {
         try {
             T result = call.to(attempt.instance());
             if (CallResults.isStage(result, "Balancer.call") && result instanceof CompletionStage<?> stage) {
-                stage.whenComplete((value, failure) -> end(
-                        attempt,
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure));
+                stage.whenComplete((value, failure) -> end(attempt, failure == null ? null : Futures.unwrap(failure)));
             } else {
                 attempt.succeeded();
             }

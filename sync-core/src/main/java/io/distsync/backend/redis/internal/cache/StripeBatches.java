@@ -2,6 +2,7 @@ package io.distsync.backend.redis.internal.cache;
 
 import io.distsync.backend.CacheStore.Reply;
 import io.distsync.backend.redis.internal.connection.Failures;
+import io.distsync.internal.concurrent.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +32,7 @@ final class StripeBatches {
         return IntStream.range(0, stripes.size())
                 .mapToObj(i -> together.thenApply(replies -> replies.get(i))
                         .exceptionallyCompose(failure ->
-                                Failures.isErrorReply(Failures.unwrap(failure)) && !Failures.isWriteRefusal(failure)
+                                Failures.isErrorReply(Futures.unwrap(failure)) && !Failures.isWriteRefusal(failure)
                                         ? alone.apply(stripes.get(i))
                                         : CompletableFuture.failedFuture(failure)))
                 .toList();

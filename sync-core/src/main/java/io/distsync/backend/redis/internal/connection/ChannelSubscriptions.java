@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.connection;
 
+import io.distsync.internal.concurrent.Futures;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +48,7 @@ final class ChannelSubscriptions {
     private void reportFailure(Session session, CompletionStage<Void> subscription) {
         subscription.whenComplete((done, failure) -> {
             if (failure != null) {
-                Throwable cause = Failures.unwrap(failure);
+                Throwable cause = Futures.unwrap(failure);
                 sessions.onCommandFailure(session, cause);
                 if (SessionRule.dropsAfterSubscribe(cause)) {
                     sessions.dropSoon(session, cause);

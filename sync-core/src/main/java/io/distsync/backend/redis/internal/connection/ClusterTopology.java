@@ -3,6 +3,7 @@ package io.distsync.backend.redis.internal.connection;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.RedisURI;
@@ -159,7 +160,7 @@ public final class ClusterTopology implements Topology {
             refreshFailure = null;
             applySlotMap(client.getPartitions());
         } else {
-            onRefreshFailure(Failures.unwrap(failure));
+            onRefreshFailure(Futures.unwrap(failure));
         }
         initialized.complete(null);
     }

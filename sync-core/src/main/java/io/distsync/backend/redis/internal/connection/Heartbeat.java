@@ -1,6 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -76,7 +77,7 @@ final class Heartbeat {
                     if (failure == null) {
                         listener.onHeartbeat(session, reported, sentAtNanos);
                     } else {
-                        listener.onHeartbeatFailure(session, Failures.unwrap(failure));
+                        listener.onHeartbeatFailure(session, Futures.unwrap(failure));
                     }
                 }));
         scheduler.schedule(this::beat, interval);
@@ -113,7 +114,7 @@ final class Heartbeat {
         return connection
                 .async()
                 .ping()
-                .exceptionallyCompose(failure -> SessionRule.dropsAfterPing(Failures.unwrap(failure))
+                .exceptionallyCompose(failure -> SessionRule.dropsAfterPing(Futures.unwrap(failure))
                         ? CompletableFuture.failedFuture(failure)
                         : CompletableFuture.completedFuture("rejected"));
     }

@@ -4,6 +4,7 @@ import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
@@ -207,7 +208,7 @@ public final class SessionManager implements Heartbeat.Listener {
         var unused = opening.whenComplete((opened, failure) -> post(() -> {
             timer.cancel();
             if (opened == null) {
-                onConnectFailure(result, Failures.unwrap(failure));
+                onConnectFailure(result, Futures.unwrap(failure));
             } else {
                 onConnected(result, opened);
             }
@@ -290,7 +291,7 @@ public final class SessionManager implements Heartbeat.Listener {
         }
         factory.refresh(previous, this::isIdRecentlyConfirmed).whenComplete((refreshed, failure) -> {
             if (refreshed == null) {
-                Throwable cause = Failures.unwrap(failure);
+                Throwable cause = Futures.unwrap(failure);
                 successor.completeExceptionally(Failures.ofServer(name, cause));
                 dropSoon(previous, cause);
             } else {

@@ -1,6 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.backend.redis.internal.RedisLogEvent;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -68,7 +69,7 @@ public final class WriteRefusal {
                 probeLater(key);
                 return;
             }
-            if (failure == null || Failures.isErrorReply(Failures.unwrap(failure))) {
+            if (failure == null || Failures.isErrorReply(Futures.unwrap(failure))) {
                 RedisLogEvent.STORE_WRITES_ACCEPTED.on(log).log("Redis at {} no longer refuses writes", serverName);
             }
             problem.set(null);

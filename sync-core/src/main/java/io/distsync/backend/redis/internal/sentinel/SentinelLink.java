@@ -9,6 +9,7 @@ import io.distsync.backend.redis.internal.connection.Session;
 import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
 import io.distsync.backend.redis.internal.sentinel.SentinelReport.Phase;
 import io.distsync.error.BackendUnavailableException;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.message.Text;
 import io.distsync.time.Scheduler;
@@ -263,7 +264,7 @@ final class SentinelLink {
         /** Returns the fallback after an error reply, which an old sentinel or a user with few permissions gets. */
         private <R> CompletionStage<R> optional(String command, CompletionStage<R> reply, R fallback) {
             return reply.exceptionallyCompose(error -> {
-                if (!Failures.isErrorReply(Failures.unwrap(error))) {
+                if (!Failures.isErrorReply(Futures.unwrap(error))) {
                     return CompletableFuture.failedFuture(error);
                 }
                 post(() -> onDenied(command, error));
@@ -286,7 +287,7 @@ final class SentinelLink {
                     later(timeout, () -> fail(new BackendUnavailableException("no reply within " + Text.of(timeout))));
             step.whenComplete((result, error) -> {
                 timer.cancel();
-                post(error == null ? () -> next.accept(result) : () -> fail(Failures.unwrap(error)));
+                post(error == null ? () -> next.accept(result) : () -> fail(Futures.unwrap(error)));
             });
         }
 

@@ -3,6 +3,7 @@ package io.distsync.backend.jdbc.internal.connection;
 import io.distsync.backend.BackendInfo;
 import io.distsync.backend.jdbc.internal.connection.ConnectionPool.Kind;
 import io.distsync.backend.jdbc.internal.postgres.PostgresDialect;
+import io.distsync.internal.concurrent.Futures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -75,7 +76,7 @@ public final class HeadWriter {
     private <R> CompletableFuture<R> awaitLock(Supplier<CompletableFuture<R>> attempt) {
         lockedTopics.incrementAndGet();
         return repeatUntil(System.nanoTime() + LONG_WAIT.toNanos(), attempt).whenComplete((result, failure) -> {
-            if (failure != null && isLocked(Lanes.cause(failure))) {
+            if (failure != null && isLocked(Futures.unwrap(failure))) {
                 lastLockedNanos = System.nanoTime();
             }
             lockedTopics.decrementAndGet();

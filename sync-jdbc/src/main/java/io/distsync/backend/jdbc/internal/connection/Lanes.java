@@ -1,5 +1,6 @@
 package io.distsync.backend.jdbc.internal.connection;
 
+import static io.distsync.internal.concurrent.Futures.unwrap;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
@@ -7,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public final class Lanes {
                 .get()
                 .toCompletableFuture()
                 .handle((value, failure) ->
-                        failure == null ? result.complete(value) : result.completeExceptionally(cause(failure)));
+                        failure == null ? result.complete(value) : result.completeExceptionally(unwrap(failure)));
         synchronized (waiting) {
             Queue<Supplier<CompletableFuture<?>>> lane = waiting.get(key);
             if (lane != null) {
@@ -58,10 +58,5 @@ public final class Lanes {
             }
             return next;
         }
-    }
-
-    /** Returns the failure of a stage without the wrapper that a dependent stage adds. */
-    public static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

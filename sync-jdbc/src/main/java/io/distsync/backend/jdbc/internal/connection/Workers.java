@@ -9,6 +9,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.SyncException;
+import io.distsync.internal.concurrent.Futures;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ public final class Workers {
         try {
             return attempt.join();
         } catch (CompletionException e) {
-            Throwable failure = Lanes.cause(e);
+            Throwable failure = Futures.unwrap(e);
             if (failure.getCause() instanceof JdbcSetupException unsuitable) {
                 throw unsuitable;
             }
