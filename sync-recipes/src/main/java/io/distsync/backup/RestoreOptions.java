@@ -2,6 +2,7 @@ package io.distsync.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -24,10 +25,7 @@ public record RestoreOptions(long minimumEpoch, @Nullable Duration leaseWait) {
     private static final RestoreOptions DEFAULTS = new RestoreOptions(0, null);
 
     public RestoreOptions {
-        if (minimumEpoch < 0 || minimumEpoch > MAX_EPOCH) {
-            throw new IllegalArgumentException(
-                    "the minimum epoch must be from 0 to " + MAX_EPOCH + ", but is " + minimumEpoch);
-        }
+        Ranges.check("the minimum epoch", minimumEpoch, 0, MAX_EPOCH);
         if (leaseWait != null && (leaseWait.isNegative() || leaseWait.compareTo(Limits.MAX_LEASE) > 0)) {
             throw new IllegalArgumentException("the wait for leases must be from 0 to " + Text.of(Limits.MAX_LEASE)
                     + ", but is " + Text.of(leaseWait));

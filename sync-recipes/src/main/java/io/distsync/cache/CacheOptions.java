@@ -1,5 +1,6 @@
 package io.distsync.cache;
 
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class CacheOptions {
      * Sets the number of entries in the memory of each node. The default is 10,000, and 0 disables the memory level.
      */
     public CacheOptions withMaximumSize(long value) {
-        requireRange("maximumSize", value, 0, Long.MAX_VALUE);
+        Ranges.check("maximumSize", value, 0, Long.MAX_VALUE);
         return with(copy -> copy.maximumSize = value);
     }
 
@@ -215,7 +216,7 @@ public final class CacheOptions {
      * the memory of its node, where invalidations still reach it.
      */
     public CacheOptions withMaxValueBytes(int value) {
-        requireRange("maxValueBytes", value, 1, 64 << 20);
+        Ranges.check("maxValueBytes", value, 1, 64 << 20);
         return with(copy -> copy.maxValueBytes = value);
     }
 
@@ -303,12 +304,6 @@ public final class CacheOptions {
     private static void requireFraction(String name, double value) {
         if (!(value >= 0 && value < 1)) {
             throw new IllegalArgumentException(name + " must be from 0 to below 1, but is " + value);
-        }
-    }
-
-    private static void requireRange(String name, long value, long min, long max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(name + " must be from " + min + " to " + max + ", but is " + value);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.distsync.election;
 
-import io.distsync.internal.message.Text;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -67,7 +67,11 @@ public final class CandidateOptions {
      */
     public CandidateOptions withFailBack(Duration after) {
         return new CandidateOptions(
-                lease, priority, inRange("the delay of a fail-back", after, Duration.ZERO), health, healthInterval);
+                lease,
+                priority,
+                Ranges.check("the delay of a fail-back", after, Duration.ZERO, Limits.MAX_LEASE),
+                health,
+                healthInterval);
     }
 
     /**
@@ -84,15 +88,7 @@ public final class CandidateOptions {
                 priority,
                 failBack,
                 Objects.requireNonNull(check, "check"),
-                inRange("the interval of health checks", interval, SHORTEST_INTERVAL));
-    }
-
-    private static Duration inRange(String setting, Duration value, Duration min) {
-        if (value.compareTo(min) < 0 || value.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new IllegalArgumentException(setting + " must be from " + Text.of(min) + " to "
-                    + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(value));
-        }
-        return value;
+                Ranges.check("the interval of health checks", interval, SHORTEST_INTERVAL, Limits.MAX_LEASE));
     }
 
     Duration lease() {

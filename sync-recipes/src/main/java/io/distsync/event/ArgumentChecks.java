@@ -35,13 +35,6 @@ final class ArgumentChecks {
         return value;
     }
 
-    static int count(String role, int value, int max) {
-        if (value < 1 || value > max) {
-            throw new IllegalArgumentException(role + " must be from 1 to " + max + ", but is " + value);
-        }
-        return value;
-    }
-
     static Map<String, String> metadata(Map<String, String> metadata) {
         Map<String, String> copy = Map.copyOf(metadata);
         long length = 0;

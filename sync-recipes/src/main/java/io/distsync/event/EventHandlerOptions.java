@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import io.distsync.event.internal.read.StoreCursor;
+import io.distsync.internal.message.Ranges;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.Arrays;
@@ -85,10 +86,7 @@ public final class EventHandlerOptions {
      */
     public EventHandlerOptions withConcurrency(int value) {
         return new EventHandlerOptions(
-                start,
-                processing,
-                hasRetryTime,
-                ArgumentChecks.count("concurrency", value, StoreCursor.MAX_PAGE_EVENTS));
+                start, processing, hasRetryTime, Ranges.check("concurrency", value, 1, StoreCursor.MAX_PAGE_EVENTS));
     }
 
     int concurrency() {

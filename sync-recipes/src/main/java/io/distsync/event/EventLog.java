@@ -19,6 +19,7 @@ import io.distsync.event.internal.format.StoredEvent;
 import io.distsync.event.internal.read.AppendWatch;
 import io.distsync.event.internal.read.Positions;
 import io.distsync.internal.concurrent.Randomness;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -182,7 +183,7 @@ final class EventLog<E> {
             List<T> events,
             BiFunction<T, Map<String, String>, byte[]> encoder,
             Function<List<byte[]>, Append> toAppend) {
-        ArgumentChecks.count("the number of events in an append", events.size(), EventStore.MAX_EVENTS_PER_APPEND);
+        Ranges.check("the number of events in an append", events.size(), 1, EventStore.MAX_EVENTS_PER_APPEND);
         requireOpen();
         SyncTracing.Span span = topic.startSpan();
         try {

@@ -19,6 +19,7 @@ import io.distsync.event.internal.read.StoreCursor;
 import io.distsync.event.internal.read.StreamCursor;
 import io.distsync.event.internal.read.StreamNames;
 import io.distsync.event.internal.read.StreamReader;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.Joinable;
@@ -221,7 +222,7 @@ public final class EventStore<E> implements AutoCloseable {
      * @param limit from 1 to 100,000
      */
     public List<String> streams(@Nullable String after, int limit) {
-        ArgumentChecks.count("limit", limit, MAX_EVENTS_PER_READ);
+        Ranges.check("limit", limit, 1, MAX_EVENTS_PER_READ);
         return new StreamNames(log.map()).list(after == null ? null : ArgumentChecks.stream(after), limit);
     }
 
@@ -249,7 +250,7 @@ public final class EventStore<E> implements AutoCloseable {
     public List<RecordedEvent<E>> readBackwards(String stream, long before, int limit) {
         StreamReader reader = new StreamReader(log.map(), ArgumentChecks.stream(stream));
         long next = ArgumentChecks.notNegative("before", before) - 1;
-        ArgumentChecks.count("limit", limit, MAX_EVENTS_PER_READ);
+        Ranges.check("limit", limit, 1, MAX_EVENTS_PER_READ);
         List<RecordedEvent<E>> events = new ArrayList<>();
         while (true) {
             StreamReader.Page page = reader.backwards(next, limit - events.size());
@@ -290,7 +291,7 @@ public final class EventStore<E> implements AutoCloseable {
     }
 
     private List<RecordedEvent<E>> read(Cursor cursor, int limit) {
-        ArgumentChecks.count("limit", limit, MAX_EVENTS_PER_READ);
+        Ranges.check("limit", limit, 1, MAX_EVENTS_PER_READ);
         List<RecordedEvent<E>> events = new ArrayList<>();
         do {
             events.addAll(log.decode(cursor.next(limit - events.size())));

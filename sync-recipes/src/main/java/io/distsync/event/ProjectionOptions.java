@@ -1,5 +1,6 @@
 package io.distsync.event;
 
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.util.Arrays;
@@ -53,7 +54,7 @@ public final class ProjectionOptions {
      */
     public ProjectionOptions withVersion(int value) {
         return new ProjectionOptions(
-                ArgumentChecks.count("version", value, MAX_VERSION), policy, retryTime, filter, stallTime, acceptsLoss);
+                Ranges.check("version", value, 1, MAX_VERSION), policy, retryTime, filter, stallTime, acceptsLoss);
     }
 
     /** Returns a copy with the reaction to an event that has failed for the whole retry time. */

@@ -1,5 +1,6 @@
 package io.distsync.job;
 
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import java.time.Duration;
 import java.util.Arrays;
@@ -99,7 +100,7 @@ public final class JobOptions {
                 catchUp,
                 catchUpOnChange,
                 maxCatchUpAgeMillis,
-                count("retries", value),
+                Ranges.check("retries", value, 0, MAX_ATTEMPTS),
                 retryDelayMillis,
                 repeats,
                 timeLimitMillis,
@@ -131,7 +132,7 @@ public final class JobOptions {
                 maxCatchUpAgeMillis,
                 retries,
                 retryDelayMillis,
-                count("repeats", value),
+                Ranges.check("repeats", value, 0, MAX_ATTEMPTS),
                 timeLimitMillis,
                 lease);
     }
@@ -168,13 +169,6 @@ public final class JobOptions {
                 repeats,
                 timeLimitMillis,
                 checked);
-    }
-
-    private static int count(String setting, int value) {
-        if (value < 0 || value > MAX_ATTEMPTS) {
-            throw new IllegalArgumentException(setting + " must be from 0 to " + MAX_ATTEMPTS + ", but is " + value);
-        }
-        return value;
     }
 
     int catchUp() {

@@ -1,5 +1,6 @@
 package io.distsync.job;
 
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,11 +117,7 @@ public final class JobSchedule {
 
     /** Validates a duration of a schedule or an option, and returns its milliseconds. */
     static long millis(String setting, Duration value, Duration shortest) {
-        if (value.compareTo(shortest) < 0 || value.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(setting + " must be from " + Text.of(shortest) + " to "
-                    + Text.of(LONGEST) + ", but is " + Text.of(value));
-        }
-        return value.toMillis();
+        return Ranges.check(setting, value, shortest, LONGEST).toMillis();
     }
 
     Kind kind() {

@@ -9,6 +9,7 @@ import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.concurrent.Timers;
 import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.TopicPriority;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
@@ -379,11 +380,7 @@ public final class SyncJobs implements AutoCloseable {
          * @throws IllegalArgumentException if the number is not from 1 to 10,000
          */
         public Builder concurrency(int value) {
-            if (value < 1 || value > MAX_CONCURRENCY) {
-                throw new IllegalArgumentException(
-                        "concurrency must be from 1 to " + MAX_CONCURRENCY + ", but is " + value);
-            }
-            concurrency = value;
+            concurrency = Ranges.check("concurrency", value, 1, MAX_CONCURRENCY);
             return this;
         }
 

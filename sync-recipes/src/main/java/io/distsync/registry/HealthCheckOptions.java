@@ -1,6 +1,6 @@
 package io.distsync.registry;
 
-import io.distsync.internal.message.Text;
+import io.distsync.internal.message.Ranges;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -81,19 +81,11 @@ public final class HealthCheckOptions {
     }
 
     private static Duration inRange(String property, Duration value) {
-        if (value.compareTo(SHORTEST) < 0 || value.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("the " + property + " of a health check must be from "
-                    + Text.of(SHORTEST) + " to " + Text.of(LONGEST) + ", but is " + Text.of(value));
-        }
-        return value;
+        return Ranges.check("the " + property + " of a health check", value, SHORTEST, LONGEST);
     }
 
     private static int inRange(String property, int value) {
-        if (value < 1 || value > MAX_THRESHOLD) {
-            throw new IllegalArgumentException("the " + property + " threshold of a health check must be from 1 to "
-                    + MAX_THRESHOLD + ", but is " + value);
-        }
-        return value;
+        return Ranges.check("the " + property + " threshold of a health check", value, 1, MAX_THRESHOLD);
     }
 
     @Override

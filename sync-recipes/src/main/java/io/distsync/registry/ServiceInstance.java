@@ -1,6 +1,7 @@
 package io.distsync.registry;
 
 import io.distsync.internal.concurrent.Randomness;
+import io.distsync.internal.message.Ranges;
 import java.util.Map;
 import java.util.Objects;
 
@@ -40,8 +41,8 @@ public record ServiceInstance(
         requireText("service", service);
         requireText("id", id);
         requireText("host", host);
-        requireRange("port", port, MAX_PORT);
-        requireRange("weight", weight, MAX_WEIGHT);
+        Ranges.check("the port of an instance", port, 0, MAX_PORT);
+        Ranges.check("the weight of an instance", weight, 0, MAX_WEIGHT);
         Objects.requireNonNull(pool, "pool");
         Objects.requireNonNull(zone, "zone");
         Objects.requireNonNull(status, "status");
@@ -109,13 +110,6 @@ public record ServiceInstance(
     private static void requireText(String property, String value) {
         if (value.isBlank()) {
             throw new IllegalArgumentException("the " + property + " of an instance must not be empty");
-        }
-    }
-
-    private static void requireRange(String property, int value, int max) {
-        if (value < 0 || value > max) {
-            throw new IllegalArgumentException(
-                    "the " + property + " of an instance must be from 0 to " + max + ", but is " + value);
         }
     }
 }

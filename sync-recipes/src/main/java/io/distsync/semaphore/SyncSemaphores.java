@@ -7,6 +7,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.internal.collection.NamedObjects;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.deployment.Disagreements;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.internal.recipe.queue.Contender;
@@ -90,10 +91,7 @@ public final class SyncSemaphores implements AutoCloseable {
     }
 
     static void requirePermits(int permits, int min) {
-        if (permits < min || permits > MAX_PERMITS) {
-            throw new IllegalArgumentException(
-                    "permits must be from " + min + " to " + MAX_PERMITS + ", but is " + permits);
-        }
+        Ranges.check("permits", permits, min, MAX_PERMITS);
     }
 
     /**

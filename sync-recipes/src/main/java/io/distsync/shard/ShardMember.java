@@ -1,5 +1,6 @@
 package io.distsync.shard;
 
+import io.distsync.internal.message.Ranges;
 import java.util.Objects;
 
 /**
@@ -26,16 +27,10 @@ record ShardMember(String name, int count, int weight, int maxShards) {
     }
 
     static void checkCount(String setting, int count) {
-        checkRange(setting, count, 1, SyncShards.MAX_SHARDS);
+        Ranges.check(setting, count, 1, SyncShards.MAX_SHARDS);
     }
 
     static void checkWeight(int weight) {
-        checkRange("weight", weight, 0, ShardOptions.MAX_WEIGHT);
-    }
-
-    private static void checkRange(String setting, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(setting + " must be from " + min + " to " + max + ", but is " + value);
-        }
+        Ranges.check("weight", weight, 0, ShardOptions.MAX_WEIGHT);
     }
 }

@@ -1,7 +1,7 @@
 package io.distsync.shard;
 
 import io.distsync.Topic;
-import io.distsync.internal.message.Text;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -26,8 +26,8 @@ public record ShardOptions(
     public ShardOptions {
         LeaseKeeper.checkLease("lease", lease);
         LeaseKeeper.checkLease("stopTimeout", stopTimeout);
-        checkDelay("settleTime", settleTime);
-        checkDelay("restartDelay", restartDelay);
+        Ranges.check("settleTime", settleTime, Duration.ZERO, Limits.MAX_LEASE);
+        Ranges.check("restartDelay", restartDelay, Duration.ZERO, Limits.MAX_LEASE);
         ShardMember.checkWeight(weight);
         ShardMember.checkCount("maxShards", maxShards);
         fencedTopics = List.copyOf(fencedTopics);
@@ -83,12 +83,5 @@ public record ShardOptions(
      */
     public ShardOptions withFencedTopics(Topic<?>... value) {
         return new ShardOptions(lease, stopTimeout, settleTime, restartDelay, weight, maxShards, List.of(value));
-    }
-
-    private static void checkDelay(String setting, Duration value) {
-        if (value.isNegative() || value.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new IllegalArgumentException(
-                    setting + " must be from 0 s to " + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(value));
-        }
     }
 }

@@ -1,4 +1,4 @@
-/** Formats names and durations for log lines and exception messages. */
+/** Formats names and durations for log lines and exception messages, and checks ranges. */
 @NullMarked
 package io.distsync.internal.message;
 

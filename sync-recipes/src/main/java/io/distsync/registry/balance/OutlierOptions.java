@@ -1,5 +1,6 @@
 package io.distsync.registry.balance;
 
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -77,10 +78,7 @@ public final class OutlierOptions {
      * @throws IllegalArgumentException if the value is not between 0 and 100
      */
     public OutlierOptions withMaximumEjectedPercent(int value) {
-        if (value < 0 || value > 100) {
-            throw new IllegalArgumentException(
-                    "the percentage of ejected instances must be from 0 to 100, but is " + value);
-        }
+        Ranges.check("the percentage of ejected instances", value, 0, 100);
         return new OutlierOptions(consecutiveFailures, baseEjection, maximumEjection, value, failures);
     }
 

@@ -3,7 +3,7 @@ package io.distsync.internal.recipe.lease;
 import io.distsync.SyncMap;
 import io.distsync.backend.Lease;
 import io.distsync.internal.log.LogEvent;
-import io.distsync.internal.message.Text;
+import io.distsync.internal.message.Ranges;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.lease.LossReason;
 import io.distsync.time.Scheduler;
@@ -70,11 +70,7 @@ public final class LeaseKeeper implements AutoCloseable {
      *     Limits#MAX_LEASE}
      */
     public static Duration checkLease(String setting, Duration lease) {
-        if (lease.compareTo(SHORTEST_LEASE) < 0 || lease.compareTo(Limits.MAX_LEASE) > 0) {
-            throw new IllegalArgumentException(setting + " must be from " + Text.of(SHORTEST_LEASE) + " to "
-                    + Text.of(Limits.MAX_LEASE) + ", but is " + Text.of(lease));
-        }
-        return lease;
+        return Ranges.check(setting, lease, SHORTEST_LEASE, Limits.MAX_LEASE);
     }
 
     /**
