@@ -6,11 +6,10 @@ import io.distsync.backend.CacheStore;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.cache.TopicCacheStore;
 import io.distsync.internal.text.TopicName;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,8 +44,8 @@ public final class SyncCaches implements AutoCloseable {
     /** An open cache, with the type or format of its values. */
     private record Definition(SyncCache<?, ?> cache, Object values) {}
 
-    private SyncCaches(Builder builder) {
-        runtime = builder.runtime.build();
+    private SyncCaches(RecipeRuntime runtime, Builder builder) {
+        this.runtime = runtime;
         givenStore = builder.store;
         loaderDecorator = builder.loaderDecorator;
     }
@@ -190,15 +189,14 @@ public final class SyncCaches implements AutoCloseable {
     }
 
     /** A builder for {@link SyncCaches}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private @Nullable CacheStore store;
         private @Nullable UnaryOperator<Runnable> loaderDecorator;
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "caches")
-                    .callbackPool(() -> Callbacks.growingPool("distsync-caches-loader"));
+            super(RecipeRuntime.builder(service, "caches")
+                    .callbackPool(() -> Callbacks.growingPool("distsync-caches-loader")));
         }
 
         /** Sets a store other than that of the backend, such as a separate Redis. The caches close it. */
@@ -219,21 +217,9 @@ public final class SyncCaches implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures the age of entries in memory. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
-        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Creates the caches, which the caller closes before the service. Does not access the store. */
         public SyncCaches build() {
-            return new SyncCaches(this);
+            return new SyncCaches(runtime.build(), this);
         }
     }
 }

@@ -8,11 +8,10 @@ import io.distsync.internal.collection.NamedObjects;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.internal.text.TopicName;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -40,8 +39,8 @@ public final class SyncCounters implements AutoCloseable {
     private final NamedObjects<String, SyncCounter> counters = new NamedObjects<>();
     private final ConcurrentHashMap<String, LeasedCounter> leased = new ConcurrentHashMap<>();
 
-    private SyncCounters(Builder builder) {
-        runtime = builder.runtime.build();
+    private SyncCounters(RecipeRuntime runtime, Builder builder) {
+        this.runtime = runtime;
         settings = new LeasedCounter.Settings(builder.lease, builder.interval);
     }
 
@@ -112,14 +111,13 @@ public final class SyncCounters implements AutoCloseable {
     }
 
     /** A builder for {@link SyncCounters}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private Duration lease = Duration.ofSeconds(15);
         private Duration interval = Duration.ofMillis(100);
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "counters").prefix(DEFAULT_PREFIX);
+            super(RecipeRuntime.builder(service, "counters").prefix(DEFAULT_PREFIX));
         }
 
         /** Sets the prefix of the topic names. The default is {@code counter:}. */
@@ -152,21 +150,9 @@ public final class SyncCounters implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures leases. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
-        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Creates the counters, which the caller closes before the service. Does not access the store. */
         public SyncCounters build() {
-            return new SyncCounters(this);
+            return new SyncCounters(runtime.build(), this);
         }
     }
 }

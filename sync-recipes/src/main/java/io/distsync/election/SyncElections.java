@@ -11,11 +11,10 @@ import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.inventory.NamedTopics;
 import io.distsync.internal.text.TopicName;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,8 +65,8 @@ public final class SyncElections implements AutoCloseable {
     private final Set<DefaultElectionView> views = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    private SyncElections(Builder builder) {
-        runtime = builder.runtime.build();
+    private SyncElections(RecipeRuntime runtime, Builder builder) {
+        this.runtime = runtime;
         owner = builder.owner;
         defaults = builder.defaults;
     }
@@ -221,14 +220,13 @@ public final class SyncElections implements AutoCloseable {
     }
 
     /** A builder for {@link SyncElections}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private String owner = "";
         private CandidateOptions defaults = CandidateOptions.defaults();
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "elections").prefix(OWNER.prefix());
+            super(RecipeRuntime.builder(service, "elections").prefix(OWNER.prefix()));
         }
 
         /** Sets the prefix of the topic names. The default is {@code election:}. */
@@ -249,18 +247,6 @@ public final class SyncElections implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures leases. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
-        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Sets the callback pool for a test. The elections close the pool. */
         Builder callbackPool(ExecutorService value) {
             runtime.callbackPool(() -> value);
@@ -269,7 +255,7 @@ public final class SyncElections implements AutoCloseable {
 
         /** Creates the elections, which the caller closes before the service. Does not access the store. */
         public SyncElections build() {
-            return new SyncElections(this);
+            return new SyncElections(runtime.build(), this);
         }
     }
 }

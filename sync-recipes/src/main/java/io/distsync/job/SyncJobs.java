@@ -13,11 +13,10 @@ import io.distsync.internal.message.Ranges;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.job.SlotWriter.Context;
 import io.distsync.shard.ShardGroup;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -65,8 +64,7 @@ public final class SyncJobs implements AutoCloseable {
     private CompletableFuture<Void> nextJob = new CompletableFuture<>();
     private volatile boolean closed;
 
-    private SyncJobs(Builder builder) {
-        RecipeRuntime runtime = builder.runtime.build();
+    private SyncJobs(RecipeRuntime runtime, Builder builder) {
         JobTopic topic = new JobTopic(runtime.service(), builder.topic);
         Mailbox mailbox = Mailbox.direct(Callbacks::logFailure);
         JobClock clock = new JobClock(builder.clock, runtime.time(), builder.maxClockSkew);
@@ -322,11 +320,10 @@ public final class SyncJobs implements AutoCloseable {
     }
 
     /** A builder for {@link SyncJobs}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
         private static final int MAX_CONCURRENCY = 10_000;
 
-        private final RecipeRuntime.Builder runtime;
         private String topic = OWNER.topicName("default");
         private String node = Randomness.uuid().toString();
         private InstantSource clock = InstantSource.system();
@@ -338,7 +335,7 @@ public final class SyncJobs implements AutoCloseable {
         private boolean started = true;
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "jobs");
+            super(RecipeRuntime.builder(service, "jobs"));
         }
 
         /** Sets the namespace, which separates the jobs of applications that share a store. The default is {@code default}. */
@@ -412,18 +409,6 @@ public final class SyncJobs implements AutoCloseable {
             return this;
         }
 
-        /** Sets the monotonic clock that measures leases and time limits. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
-        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Replaces the threads of the tasks, so that a test decides when they run. */
         Builder callbackPool(ExecutorService value) {
             runtime.callbackPool(() -> value);
@@ -432,7 +417,7 @@ public final class SyncJobs implements AutoCloseable {
 
         /** Creates the jobs, which the caller closes before the service. Does not access the store. */
         public SyncJobs build() {
-            SyncJobs jobs = new SyncJobs(this);
+            SyncJobs jobs = new SyncJobs(runtime.build(), this);
             if (started) {
                 jobs.start();
             }

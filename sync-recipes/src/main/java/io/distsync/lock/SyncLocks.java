@@ -8,6 +8,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.recipe.CallResults;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.queue.Contender;
 import io.distsync.internal.recipe.queue.KeptLocks;
@@ -17,8 +18,6 @@ import io.distsync.lease.HeldAction;
 import io.distsync.lease.HeldCall;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -66,8 +65,8 @@ public final class SyncLocks implements AutoCloseable {
     private final String owner;
     private final LockOptions defaults;
 
-    private SyncLocks(Builder builder) {
-        queues = new LeaseQueues(builder.runtime.build(), "lock", IDLE, builder.metrics);
+    private SyncLocks(RecipeRuntime runtime, Builder builder) {
+        queues = new LeaseQueues(runtime, "lock", IDLE, builder.metrics);
         owner = builder.owner;
         defaults = builder.defaults;
     }
@@ -254,15 +253,14 @@ public final class SyncLocks implements AutoCloseable {
     }
 
     /** A builder for {@link SyncLocks}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private String owner = "";
         private LockOptions defaults = LockOptions.defaults();
         private HoldMetrics metrics = HoldMetrics.NONE;
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "locks").prefix(OWNER.prefix());
+            super(RecipeRuntime.builder(service, "locks").prefix(OWNER.prefix()));
         }
 
         /** Sets the prefix that turns a lock name into a topic name. The default is {@code lock:}. */
@@ -286,24 +284,9 @@ public final class SyncLocks implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures leases. The default is the system clock. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
         /** Sets the receiver of metrics. By default, no metrics are recorded. */
         public Builder metrics(HoldMetrics value) {
             metrics = Objects.requireNonNull(value, "metrics");
-            return this;
-        }
-
-        /**
-         * Sets the scheduler for renewals and timeouts. The caller must close it. By default, the locks use their own
-         * thread.
-         */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
             return this;
         }
 
@@ -315,7 +298,7 @@ public final class SyncLocks implements AutoCloseable {
 
         /** Creates the locks, which the caller closes before the service. Does not access the store. */
         public SyncLocks build() {
-            return new SyncLocks(this);
+            return new SyncLocks(runtime.build(), this);
         }
     }
 }

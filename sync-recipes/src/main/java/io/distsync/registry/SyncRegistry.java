@@ -17,12 +17,11 @@ import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CloseAwaiter;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.inventory.NamedTopics;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.text.TopicName;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import io.distsync.version.Limits;
 import java.net.URI;
 import java.util.Collection;
@@ -74,8 +73,8 @@ public final class SyncRegistry implements AutoCloseable {
     private final Set<Registration> registrations = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    private SyncRegistry(Builder builder) {
-        runtime = builder.runtime.build();
+    private SyncRegistry(RecipeRuntime runtime, Builder builder) {
+        this.runtime = runtime;
         defaults = builder.defaults;
     }
 
@@ -366,15 +365,14 @@ public final class SyncRegistry implements AutoCloseable {
     }
 
     /** A builder for {@link SyncRegistry}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private RegistrationOptions defaults = RegistrationOptions.defaults();
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "registry")
+            super(RecipeRuntime.builder(service, "registry")
                     .prefix(OWNER.prefix())
-                    .onSlowCallback(ListenerLog::outlastedClose);
+                    .onSlowCallback(ListenerLog::outlastedClose));
         }
 
         /** Sets the prefix of the topic names. The default is {@code registry:}. */
@@ -389,21 +387,9 @@ public final class SyncRegistry implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures leases. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
-        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Creates the registry, which the caller closes before the service. Does not access the store. */
         public SyncRegistry build() {
-            return new SyncRegistry(this);
+            return new SyncRegistry(runtime.build(), this);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.distsync.internal.collection.NamedObjects;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.message.Ranges;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.internal.recipe.queue.Contender;
@@ -15,7 +16,6 @@ import io.distsync.internal.recipe.queue.HoldOptions;
 import io.distsync.internal.recipe.queue.LeaseQueues;
 import io.distsync.lease.HoldMetrics;
 import io.distsync.lease.HoldStatus;
-import io.distsync.time.Scheduler;
 import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
@@ -56,8 +56,7 @@ public final class SyncSemaphores implements AutoCloseable {
 
     private record Declaration(String name, int permits) {}
 
-    private SyncSemaphores(Builder builder) {
-        RecipeRuntime runtime = builder.runtime.build();
+    private SyncSemaphores(RecipeRuntime runtime, Builder builder) {
         disagreements = Disagreements.of(runtime.service().backend());
         queues = new LeaseQueues(runtime, "semaphore", null, builder.metrics);
         owner = builder.owner;
@@ -122,15 +121,14 @@ public final class SyncSemaphores implements AutoCloseable {
     }
 
     /** A builder for {@link SyncSemaphores}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private String owner = "";
         private Duration lease = Duration.ofSeconds(30);
         private HoldMetrics metrics = HoldMetrics.NONE;
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "semaphores").prefix(OWNER.prefix());
+            super(RecipeRuntime.builder(service, "semaphores").prefix(OWNER.prefix()));
         }
 
         /** Sets the prefix that turns a semaphore name into a topic name. The default is {@code semaphore:}. */
@@ -159,30 +157,15 @@ public final class SyncSemaphores implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures leases. The default is the system clock. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
         /** Sets the receiver of metrics. By default, no metrics are recorded. */
         public Builder metrics(HoldMetrics value) {
             metrics = Objects.requireNonNull(value, "metrics");
             return this;
         }
 
-        /**
-         * Sets the scheduler for renewals and timeouts. The caller must close it. By default, the semaphores use their
-         * own thread.
-         */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Creates the semaphores, which the caller closes before the service. Does not access the store. */
         public SyncSemaphores build() {
-            return new SyncSemaphores(this);
+            return new SyncSemaphores(runtime.build(), this);
         }
     }
 }

@@ -10,12 +10,11 @@ import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.inventory.NamedTopics;
 import io.distsync.internal.text.TopicName;
 import io.distsync.internal.text.XxHash64;
-import io.distsync.time.Scheduler;
-import io.distsync.time.TimeSource;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -62,8 +61,8 @@ public final class SyncShards implements AutoCloseable {
     private final Set<ShardView> views = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
-    private SyncShards(Builder builder) {
-        runtime = builder.runtime.build();
+    private SyncShards(RecipeRuntime runtime, Builder builder) {
+        this.runtime = runtime;
         owner = builder.owner;
         defaults = builder.defaults;
     }
@@ -195,14 +194,13 @@ public final class SyncShards implements AutoCloseable {
     }
 
     /** A builder for {@link SyncShards}. */
-    public static final class Builder {
+    public static final class Builder extends RecipeBuilder<Builder> {
 
-        private final RecipeRuntime.Builder runtime;
         private Supplier<String> owner = () -> Randomness.uuid().toString();
         private ShardOptions defaults = ShardOptions.defaults();
 
         private Builder(SyncService service) {
-            runtime = RecipeRuntime.builder(service, "shards").prefix(OWNER.prefix());
+            super(RecipeRuntime.builder(service, "shards").prefix(OWNER.prefix()));
         }
 
         /** Sets the prefix of the topic names. The default is {@code shards:}. */
@@ -232,21 +230,9 @@ public final class SyncShards implements AutoCloseable {
             return this;
         }
 
-        /** Sets the clock that measures leases and delays. */
-        public Builder time(TimeSource value) {
-            runtime.time(value);
-            return this;
-        }
-
-        /** Sets the scheduler for timers, which the caller must close. The default is a dedicated thread. */
-        public Builder scheduler(Scheduler value) {
-            runtime.scheduler(value);
-            return this;
-        }
-
         /** Creates the shards, which the caller closes before the service. Does not access the store. */
         public SyncShards build() {
-            return new SyncShards(this);
+            return new SyncShards(runtime.build(), this);
         }
     }
 }

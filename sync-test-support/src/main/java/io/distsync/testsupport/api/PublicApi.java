@@ -9,6 +9,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.net.URISyntaxException;
@@ -209,9 +210,19 @@ public final class PublicApi {
         for (Method method : declaring.getDeclaredMethods()) {
             if (isForUsers(type, method) && !isImplied(method)) {
                 elements.add("method " + name(type) + "." + method.getName() + signature(method) + ": "
-                        + text(method.getGenericReturnType()) + thrown(method) + marks(type, method));
+                        + text(returnType(type, method)) + thrown(method) + marks(type, method));
             }
         }
+    }
+
+    /** Replaces a type variable of the superclass with its argument. */
+    private static Type returnType(Class<?> type, Method method) {
+        Type result = method.getGenericReturnType();
+        if (type.getGenericSuperclass() instanceof ParameterizedType parent) {
+            int index = List.<Type>of(type.getSuperclass().getTypeParameters()).indexOf(result);
+            return index < 0 ? result : parent.getActualTypeArguments()[index];
+        }
+        return result;
     }
 
     private static boolean isForUsers(Class<?> type, Member member) {
