@@ -24,7 +24,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -144,7 +143,11 @@ final class SmallHeapProgram {
             service.send(Topic.of("order:" + i, Long.class), 1L);
             if (i % 4 == 0) {
                 locks.tryLock("n" + i, Waits.BOUND).orElseThrow().close();
-                semaphores.semaphore("n" + i, 2).tryAcquire(Waits.BOUND).orElseThrow().close();
+                semaphores
+                        .semaphore("n" + i, 2)
+                        .tryAcquire(Waits.BOUND)
+                        .orElseThrow()
+                        .close();
                 counters.leased("n" + i).close();
             }
         };

@@ -1,6 +1,5 @@
 package io.distsync.admin;
 
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -16,6 +15,7 @@ import io.distsync.internal.service.OwnerDeclarations;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class TopicInventoryTest {
     void everyClassThatDeclaresAnOwnerIsListedForTheInventoryAndForNativeImages() {
         JavaClasses library = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-.withImportOption(location -> !location.contains("-tests.jar"))
+                .withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages("io.distsync");
         List<String> declaring = Stream.of(TopicOwner.class, TopicPriority.class)
                 .flatMap(type -> library.get(type).getMethodCallsToSelf().stream())
@@ -57,7 +57,9 @@ class TopicInventoryTest {
                 .map(declaration -> declaration.group(1))
                 .toList();
 
-        assertThat(prefixes).contains("lock:").allMatch(prefix -> OwnerDeclarations.RESERVED.stream().anyMatch(prefix::startsWith));
+        assertThat(prefixes)
+                .contains("lock:")
+                .allMatch(prefix -> OwnerDeclarations.RESERVED.stream().anyMatch(prefix::startsWith));
     }
 
     @Test

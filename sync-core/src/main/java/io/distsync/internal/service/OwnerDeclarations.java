@@ -18,7 +18,19 @@ public final class OwnerDeclarations {
 
     /** The prefixes of the library and of its recipes. A node without {@code sync-recipes} may share its store with nodes that have them. */
     public static final List<String> RESERVED = List.of(
-            "sync.", "config:", "counter:leased:", "election:", "events:", "held:", "lock:", "projection:", "queue-notices:", "readmodel:", "registry:", "semaphore:", "shards:");
+            "sync.",
+            "config:",
+            "counter:leased:",
+            "election:",
+            "events:",
+            "held:",
+            "lock:",
+            "projection:",
+            "queue-notices:",
+            "readmodel:",
+            "registry:",
+            "semaphore:",
+            "shards:");
 
     private static volatile boolean loaded;
 
