@@ -16,10 +16,10 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncModeProvider;
 import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
-import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.endpoint.SyncEndpointAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
-import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
+import io.distsync.boot.internal.endpoint.SyncEndpoint;
+import io.distsync.boot.internal.health.SyncHealthIndicator;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.tier.SlowTest;
@@ -254,6 +254,8 @@ class ShelfModeTest {
     @Test
     void modeUsesNoInternalType() {
         noClasses()
+                .that()
+                .areNotAssignableTo(ShelfModeTest.class)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.distsync..internal..", "io.distsync.backend.support")

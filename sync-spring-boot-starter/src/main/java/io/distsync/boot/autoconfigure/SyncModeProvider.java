@@ -1,6 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
 import io.distsync.backend.SyncBackend;
+import io.distsync.boot.internal.service.ModeProviders;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -8,7 +8,8 @@
  *   <li>{@code ModeConfiguration} takes the backend from a {@code SyncModeProvider}.
  *   <li>{@code InjectionConfiguration} provides handles and maps, and {@code ListenerConfiguration} starts the listener
  *       methods.
- *   <li>{@code RecipeConfiguration} and the subpackages provide the recipes.
+ *   <li>{@code RecipeConfiguration} and the subpackages provide the recipes. The implementation of each feature is in
+ *       the package of the same name below {@code io.distsync.boot.internal}.
  *   <li>{@code SyncConfigurationFailureAnalyzer} explains a failed start.
  * </ol>
  */

@@ -37,7 +37,7 @@ public final class CompiledProgram {
     }
 
     /** Compiles with the names of parameters, as Spring Boot's build plugins do. */
-    static CompiledProgram compileKotlin(String name, Path directory) throws Exception {
+    public static CompiledProgram compileKotlin(String name, Path directory) throws Exception {
         CompiledProgram program = new CompiledProgram("kotlin", directory);
         program.run(
                 "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
@@ -63,12 +63,12 @@ public final class CompiledProgram {
         return program.run(name);
     }
 
-    String run(String... arguments) throws Exception {
+    public String run(String... arguments) throws Exception {
         return java(classPath, arguments);
     }
 
     /** Runs the program with the core and the starter of a release. */
-    String runOn(String version, String... arguments) throws Exception {
+    public String runOn(String version, String... arguments) throws Exception {
         Release release = new Release(version);
         String released = String.join(
                 File.pathSeparator, release.location(Library.STARTER).toString(), release.classPath());

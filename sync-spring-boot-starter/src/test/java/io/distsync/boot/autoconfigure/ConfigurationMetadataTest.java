@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.boot.internal.service.ModeProviders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -7,6 +7,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.JavaModifier.FINAL;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -18,8 +19,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
-import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
 import io.distsync.internal.backend.SimulatedConnection;
 import java.util.Set;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -34,8 +33,16 @@ import org.springframework.context.annotation.Configuration;
 class StarterArchitectureTest {
 
     private static final String[] MODES = {
-        "..internal.local", "..internal.redis", "..internal.kafka", "..boot.kafka", "..autoconfigure.raft"
+        "..internal.local",
+        "..internal.redis",
+        "..internal.kafka",
+        "..boot.kafka",
+        "..internal.raft",
+        "..autoconfigure.raft"
     };
+
+    private static final String CACHE_FORMAT =
+            ".*\\.cache\\.(CacheValueFormat|Container|ObjectLayout|Scalar|TrustedClasses|Value(De|En)coder)\\b.*";
 
     private static final Set<String> METER_FACTORIES =
             Set.of("builder", "counter", "gauge", "more", "summary", "timer");
@@ -89,12 +96,8 @@ class StarterArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(
-                    belongToAnyOf(
-                            SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class, SyncAotProcessor.class),
-                    resideInAPackage("io.distsync.boot.internal.*"))
-            .ignoreDependency(
-                    resideInAPackage("io.distsync.boot.internal.config.*"),
-                    belongToAnyOf(SyncConfigProperties.class, SyncConfigEndpointProperties.class))
+                    nameMatching(".*(AutoConfiguration|\\.SyncModeProvider|\\.SqlReadModels)(\\$.*)?"),
+                    resideInAPackage("io.distsync.boot.internal.."))
             .because("a package in a cycle can neither be understood nor moved");
 
     @ArchTest
@@ -109,7 +112,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule optionalLibrariesStayInTheirPackage = noClasses()
             .that()
-            .resideInAPackage("io.distsync.boot.autoconfigure")
+            .resideInAnyPackage("io.distsync.boot.autoconfigure", "io.distsync.boot.internal.service")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -166,7 +169,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule raftStaysInItsPackage = noClasses()
             .that()
-            .resideOutsideOfPackage("io.distsync.boot.autoconfigure.raft")
+            .resideOutsideOfPackages("io.distsync.boot.autoconfigure.raft", "io.distsync.boot.internal.raft")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.ratis..", "io.distsync.backend.raft..")
@@ -183,7 +186,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule shedLockStaysInItsClasses = noClasses()
             .that()
-            .doNotHaveFullyQualifiedName("io.distsync.boot.autoconfigure.lock.ShedLockConfiguration")
+            .doNotHaveFullyQualifiedName("io.distsync.boot.internal.lock.ShedLockConfiguration")
             .and()
             .haveNameNotMatching(".*\\.SyncLockProvider(\\$.*)?")
             .should()
@@ -194,7 +197,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule springIntegrationStaysInItsClasses = noClasses()
             .that()
-            .doNotHaveFullyQualifiedName("io.distsync.boot.autoconfigure.lock.SpringIntegrationConfiguration")
+            .doNotHaveFullyQualifiedName("io.distsync.boot.internal.lock.SpringIntegrationConfiguration")
             .and()
             .haveNameNotMatching(".*\\.SyncLockRegistry(\\$.*)?")
             .should()
@@ -214,7 +217,7 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule springCloudStaysInItsPackage = noClasses()
             .that()
-            .resideOutsideOfPackage("io.distsync.boot.autoconfigure.cloud")
+            .resideOutsideOfPackages("io.distsync.boot.autoconfigure.cloud", "io.distsync.boot.internal.cloud")
             .and()
             .haveNameNotMatching(".*\\.config\\.CloudRefresh.*")
             .should()
@@ -240,12 +243,11 @@ class StarterArchitectureTest {
     @ArchTest
     static final ArchRule cacheValueFormatStandsAlone = classes()
             .that()
-            .resideInAPackage("io.distsync.boot.internal.cache")
+            .haveNameMatching(CACHE_FORMAT)
             .should()
-            .onlyDependOnClassesThat(
-                    resideInAPackage("io.distsync.boot.internal.cache").or(not(resideInAPackage("io.distsync.boot.."))))
+            .onlyDependOnClassesThat(not(resideInAPackage("io.distsync.boot..")).or(nameMatching(CACHE_FORMAT)))
             .andShould()
             .onlyHaveDependentClassesThat()
-            .resideInAnyPackage("io.distsync.boot.internal.cache", "io.distsync.boot.autoconfigure.cache")
+            .resideInAPackage("io.distsync.boot.internal.cache")
             .because("the format serves only Spring's caches, and must not depend on how they are configured");
 }

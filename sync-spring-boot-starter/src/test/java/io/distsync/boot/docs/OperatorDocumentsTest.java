@@ -2,9 +2,9 @@ package io.distsync.boot.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.boot.autoconfigure.endpoint.SyncEndpoint;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
-import io.distsync.boot.autoconfigure.shard.SyncShardsProperties;
+import io.distsync.boot.internal.endpoint.SyncEndpoint;
+import io.distsync.boot.internal.shard.SyncShardsProperties;
 import io.distsync.event.SqlReadModel;
 import io.distsync.testsupport.docs.DeclaredLogEvent;
 import io.distsync.testsupport.docs.LogStatement;

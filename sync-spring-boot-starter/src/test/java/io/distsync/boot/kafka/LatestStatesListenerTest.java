@@ -10,7 +10,7 @@ import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
-import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
+import io.distsync.boot.internal.health.SyncHealthIndicator;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;

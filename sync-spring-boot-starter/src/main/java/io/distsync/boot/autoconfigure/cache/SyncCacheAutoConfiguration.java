@@ -1,6 +1,9 @@
 package io.distsync.boot.autoconfigure.cache;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.cache.CacheManagerConfiguration;
+import io.distsync.boot.internal.cache.CacheMetersConfiguration;
+import io.distsync.boot.internal.cache.NearCacheConfiguration;
 import io.distsync.cache.SyncCaches;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;

@@ -1,4 +1,4 @@
-/** Auto-configuration for near caches, and their adapter to Spring's cache abstraction. */
+/** Auto-configuration for near caches and Spring's cache abstraction. */
 @NullMarked
 package io.distsync.boot.autoconfigure.cache;
 

@@ -1,11 +1,16 @@
 package io.distsync.boot.autoconfigure.cloud;
 
 import io.distsync.boot.autoconfigure.ActiveService;
-import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
-import io.distsync.boot.autoconfigure.registry.HostAddress;
 import io.distsync.boot.autoconfigure.registry.SyncRegistrationAutoConfiguration;
+import io.distsync.boot.internal.ConditionalOnFlag;
+import io.distsync.boot.internal.cloud.CloudInstances;
+import io.distsync.boot.internal.cloud.CloudRegistrationConfiguration;
+import io.distsync.boot.internal.cloud.LoadBalancerConfiguration;
+import io.distsync.boot.internal.cloud.ReactiveDiscoveryConfiguration;
+import io.distsync.boot.internal.cloud.SyncDiscoveryClient;
+import io.distsync.boot.internal.registry.HostAddress;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.time.TimeSource;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,4 +1,4 @@
-/** Spring Cloud discovery, registration and load balancing backed by the registry. */
+/** Auto-configuration for Spring Cloud discovery, registration and load balancing. */
 @NullMarked
 package io.distsync.boot.autoconfigure.cloud;
 

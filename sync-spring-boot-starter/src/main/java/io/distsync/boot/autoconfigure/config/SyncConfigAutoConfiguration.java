@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.config;
 
 import io.distsync.boot.LiveProperties;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.config.ImportConfiguration;
 import io.distsync.boot.internal.config.importing.LiveEnvironment;
 import io.distsync.boot.internal.injection.CurrentInjection;
 import io.distsync.config.SyncConfig;

@@ -2,6 +2,10 @@ package io.distsync.boot.autoconfigure.console;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.console.ConsolePaths;
+import io.distsync.boot.internal.console.PageFiles;
+import io.distsync.boot.internal.console.ServletSecurity;
+import io.distsync.boot.internal.console.SyncConsoleEndpoint;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;

@@ -1,4 +1,4 @@
-/** The Actuator endpoint {@code syncconsole}, which serves the operator's page. The page is in the resources of this package. */
+/** Auto-configuration for the endpoint {@code syncconsole}. */
 @NullMarked
 package io.distsync.boot.autoconfigure.console;
 

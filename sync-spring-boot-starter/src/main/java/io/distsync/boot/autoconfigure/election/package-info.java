@@ -1,4 +1,4 @@
-/** Support for methods that run only on the leader. */
+/** Auto-configuration for methods that run only on the leader. */
 @NullMarked
 package io.distsync.boot.autoconfigure.election;
 

@@ -1,4 +1,4 @@
-/** The Actuator endpoint of the synchronisation service. */
+/** Auto-configuration for the endpoint {@code sync}. */
 @NullMarked
 package io.distsync.boot.autoconfigure.endpoint;
 

@@ -1,4 +1,4 @@
-/** The health indicator of the synchronisation service. */
+/** Auto-configuration for the health indicator. */
 @NullMarked
 package io.distsync.boot.autoconfigure.health;
 

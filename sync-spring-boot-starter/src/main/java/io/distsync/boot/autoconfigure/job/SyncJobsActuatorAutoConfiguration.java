@@ -1,6 +1,9 @@
 package io.distsync.boot.autoconfigure.job;
 
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.job.JobDescriptors;
+import io.distsync.boot.internal.job.JobsSection;
+import io.distsync.boot.internal.job.MicrometerJobMetrics;
 import io.distsync.job.JobStatus;
 import io.distsync.job.SyncJobs;
 import io.distsync.time.TimeSource;

@@ -1,4 +1,4 @@
-/** Support for locked methods, and lock adapters for ShedLock and Spring Integration. */
+/** Auto-configuration for locked methods and lock adapters. */
 @NullMarked
 package io.distsync.boot.autoconfigure.lock;
 

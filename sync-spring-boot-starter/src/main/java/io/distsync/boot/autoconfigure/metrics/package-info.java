@@ -1,4 +1,4 @@
-/** The meters of the synchronisation service. */
+/** Auto-configuration for meters, and the types that document them. */
 @NullMarked
 package io.distsync.boot.autoconfigure.metrics;
 

@@ -1,9 +1,9 @@
 package io.distsync.boot.autoconfigure.observation;
 
 import io.distsync.SyncTracing;
-import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.ConditionalOnFlag;
 import io.distsync.boot.internal.JobsCustomizer;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

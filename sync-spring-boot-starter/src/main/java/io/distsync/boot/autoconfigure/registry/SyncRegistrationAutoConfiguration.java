@@ -1,12 +1,18 @@
 package io.distsync.boot.autoconfigure.registry;
 
 import io.distsync.boot.SyncOwnRegistration;
-import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.ConditionalOnFlag;
 import io.distsync.boot.internal.Readiness;
 import io.distsync.boot.internal.load.LoadGate;
+import io.distsync.boot.internal.registry.HostAddress;
+import io.distsync.boot.internal.registry.InstanceReadiness;
+import io.distsync.boot.internal.registry.OwnRegistration;
+import io.distsync.boot.internal.registry.RegistrationParticipant;
+import io.distsync.boot.internal.registry.SelfCheck;
+import io.distsync.boot.internal.registry.WebServerAddress;
 import io.distsync.registry.HealthCheckOptions;
 import io.distsync.registry.RegistrationOptions;
 import io.distsync.registry.ServiceInstance;

@@ -1,4 +1,4 @@
-/** Automatic registration of the application in the service registry. */
+/** Auto-configuration for the application's own registration. */
 @NullMarked
 package io.distsync.boot.autoconfigure.registry;
 

@@ -5,7 +5,7 @@ import io.distsync.boot.LeaderOnly;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.SyncListener;
 import io.distsync.boot.SyncLocked;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
+import io.distsync.boot.internal.method.AnnotatedMethodPostProcessor;
 import io.distsync.boot.internal.method.BeanMethods;
 import io.distsync.boot.internal.method.MethodAnnotations;
 import java.lang.annotation.Annotation;

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.annotation;
 
-import io.distsync.boot.autoconfigure.method.AnnotatedMethodPostProcessor;
-import io.distsync.boot.autoconfigure.method.AnnotatedMethods;
+import io.distsync.boot.internal.method.AnnotatedMethodPostProcessor;
+import io.distsync.boot.internal.method.AnnotatedMethods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

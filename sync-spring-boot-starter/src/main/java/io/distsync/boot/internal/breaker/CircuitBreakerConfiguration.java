@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.breaker;
 
-import io.distsync.boot.autoconfigure.ConditionalOnFlag;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.internal.ConditionalOnFlag;
 import io.distsync.time.TimeSource;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;

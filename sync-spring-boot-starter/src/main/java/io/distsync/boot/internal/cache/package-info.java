@@ -1,4 +1,5 @@
-/** The format in which Spring's caches store values in the shared level. Start at {@code CacheValueFormat}. */
+/** The adapter of near caches to Spring's cache abstraction. Start at {@code SyncCacheManager}, or at
+ * {@code CacheValueFormat} for the stored form of values. */
 @NullMarked
 package io.distsync.boot.internal.cache;
 

@@ -1,4 +1,4 @@
-/** The handling of requests that several endpoints share. */
+/** The Actuator endpoint {@code sync}, and the handling of requests that several endpoints share. */
 @NullMarked
 package io.distsync.boot.internal.endpoint;
 

@@ -1,4 +1,4 @@
-/** The connection between read models and Spring's transactions. */
+/** Starts event handlers and projections, and connects read models with Spring's transactions. */
 @NullMarked
 package io.distsync.boot.internal.event;
 

@@ -1,4 +1,4 @@
-/** Support for the methods that run under a lock, a leadership or a shard. */
+/** Parses method annotations, and intercepts the methods that run under a lock, a leadership or a shard. */
 @NullMarked
 package io.distsync.boot.internal.method;
 

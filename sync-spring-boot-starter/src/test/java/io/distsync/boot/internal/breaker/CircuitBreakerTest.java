@@ -20,7 +20,7 @@ import io.distsync.boot.autoconfigure.LocalModeByDefault;
 import io.distsync.boot.autoconfigure.SilentBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
-import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
+import io.distsync.boot.internal.health.SyncHealthIndicator;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;

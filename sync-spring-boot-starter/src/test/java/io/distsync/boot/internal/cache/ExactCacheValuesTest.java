@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.distsync.boot.autoconfigure.cache.Drafts;
 import io.distsync.boot.internal.cache.SampleValues.Access;
 import io.distsync.boot.internal.cache.SampleValues.Category;
 import io.distsync.boot.internal.cache.SampleValues.Folder;

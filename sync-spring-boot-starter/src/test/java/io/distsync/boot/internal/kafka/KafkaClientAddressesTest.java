@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
-import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
+import io.distsync.boot.internal.health.SyncHealthIndicator;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisServer;

@@ -10,7 +10,7 @@ import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.LibraryThreads;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.health.SyncHealthAutoConfiguration;
-import io.distsync.boot.autoconfigure.health.SyncHealthIndicator;
+import io.distsync.boot.internal.health.SyncHealthIndicator;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.RejectedException;
 import io.distsync.testsupport.redis.RedisCluster;

@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.config.endpoint;
 
-import io.distsync.boot.autoconfigure.config.SyncConfigEndpointProperties;
 import io.distsync.config.ConfigDocument;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

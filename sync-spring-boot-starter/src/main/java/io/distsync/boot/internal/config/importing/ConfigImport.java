@@ -4,7 +4,6 @@ import static io.distsync.boot.internal.config.importing.SnapshotChoice.isStored
 
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
-import io.distsync.boot.autoconfigure.config.SyncConfigProperties;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.boot.internal.config.document.DocumentSources;
 import io.distsync.boot.internal.config.document.EarlyReads;

@@ -1,8 +1,8 @@
 package io.distsync.boot.internal.config.validation;
 
-import io.distsync.boot.autoconfigure.method.InterceptedMethod;
 import io.distsync.boot.internal.config.document.Placeholders;
 import io.distsync.boot.internal.method.AnnotationCheck;
+import io.distsync.boot.internal.method.InterceptedMethod;
 import io.distsync.boot.internal.method.SchedulerQualifiers;
 import java.time.Duration;
 import java.util.List;

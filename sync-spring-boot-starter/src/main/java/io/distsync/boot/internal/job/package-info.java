@@ -1,0 +1,5 @@
+/** Finds, schedules and reports the methods that run as jobs. */
+@NullMarked
+package io.distsync.boot.internal.job;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Raft mode, with its endpoint, health and meters. */
+@NullMarked
+package io.distsync.boot.internal.raft;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.distsync.boot.internal.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
+import io.distsync.boot.autoconfigure.metrics.MeterTag;
+import io.distsync.testsupport.api.PublicApi;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds the documented meters and compares them with registered meters. */
+public final class DocumentedMeters {
+
+    private DocumentedMeters() {}
+
+    /** Returns the meters of all packages, starting with those of the service. */
+    static List<DocumentedMeter> all() {
+        return PublicApi.classesOfModule(DocumentedMeter.class)
+                .filter(type -> type.isEnum() && DocumentedMeter.class.isAssignableFrom(type))
+                .sorted(Comparator.comparing((Class<?> type) -> type != SyncMeter.class)
+                        .thenComparing(Class::getName))
+                .flatMap(type -> Arrays.stream(type.getEnumConstants()))
+                .map(DocumentedMeter.class::cast)
+                .toList();
+    }
+
+    /** Asserts that the registry contains each of the meters with its documented type, unit, description and tags. */
+    public static void assertRegistered(MeterRegistry registry, DocumentedMeter... meters) {
+        for (DocumentedMeter meter : meters) {
+            assertThat(registry.find(meter.getName()).meters())
+                    .as(meter.getName())
+                    .isNotEmpty()
+                    .allSatisfy(it -> assertMatches(meter.definition(), it.getId()));
+        }
+    }
+
+    private static void assertMatches(DocumentedMeter.Definition documented, Meter.Id registered) {
+        assertThat(registered.getType()).isEqualTo(documented.type());
+        assertThat(registered.getBaseUnit()).isEqualTo(documented.unit());
+        assertThat(registered.getDescription()).isEqualTo(documented.description());
+        assertThat(registered.getTags())
+                .extracting(Tag::getKey)
+                .containsExactlyInAnyOrderElementsOf(
+                        documented.tags().stream().map(MeterTag::key).toList());
+    }
+}
