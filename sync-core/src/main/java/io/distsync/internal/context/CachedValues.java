@@ -29,7 +29,7 @@ public final class CachedValues {
         this.budget = budget;
     }
 
-    /** @param onRevoked must make the cache call {@link Share#keeps} soon. The share does not keep it reachable */
+    /** Creates a share, which holds the callback weakly. It must make the cache call {@link Share#keeps} soon. */
     public Share newShare(Runnable onRevoked) {
         return new Share(onRevoked);
     }
