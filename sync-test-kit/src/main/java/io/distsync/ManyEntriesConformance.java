@@ -260,13 +260,14 @@ abstract class ManyEntriesConformance {
         SyncMap<Integer> map = filled(0);
         String key = "x".repeat(1_025);
 
+        assertThatIllegalArgumentException().isThrownBy(() -> map.readAsync(Selection.first(key, 1)));
+        assertThatIllegalArgumentException().isThrownBy(() -> map.readAllAsync(key));
         Stream.<Callable<?>>of(
                         () -> map.read(Selection.keys(key)),
-                        () -> map.readAsync(Selection.first(key, 1)),
+                        () -> map.read(Selection.first(key, 1)),
                         () -> map.read(new Selection.Range("", key, 1, Selection.Order.ASCENDING)),
                         () -> map.commit(commit -> commit.select(Selection.keys(key))),
                         () -> map.keepAlive(List.of(new Lease(map.topic().name(), key, "id"))),
-                        () -> map.readAllAsync(key),
                         () -> map.readAll(key),
                         () -> map.getAll(List.of(key)),
                         () -> map.removeByPrefix(key),

@@ -298,9 +298,8 @@ final class StoreViews<V> {
                     .map(map::keyOf)
                     .filter(key -> key.length() <= Limits.MAX_KEY_LENGTH)
                     .toList();
-            return others instanceof SortedSet<?> sorted
-                            && sorted.comparator() != null // It may contain keys that it does not list.
-                    ? super.removeAll(others)
+            boolean mayContainUnlistedKeys = others instanceof SortedSet<?> sorted && sorted.comparator() != null;
+            return mayContainUnlistedKeys ? super.removeAll(others)
                     : map.bulk().removeAll(keys) > 0;
         }
 

@@ -17,7 +17,7 @@ public final class TopicRuntimes {
 
     private TopicRuntimes() {}
 
-    /** @param hasInitial tests for a topic that must stay, because later uses of its name may omit the initial value */
+    /** Creates the table. A topic with an initial value stays, because later uses of its name may omit that value. */
     public static NamedObjects<String, TopicRuntime<?>> create(Predicate<Topic<?>> hasInitial) {
         Semaphore ofApplication = NamedObjects.newPins();
         Semaphore ofRecipes = NamedObjects.newPins();

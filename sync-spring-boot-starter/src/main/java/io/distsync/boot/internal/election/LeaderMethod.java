@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 /** The resolved attributes of a {@link LeaderOnly} method. */
 public record LeaderMethod(InterceptedMethod method, String election, OnBusy otherwise) {
 
-    /** @param placeholders resolves the placeholders in an attribute value */
+    /** Reads the annotation, and resolves the placeholders in its attributes. */
     public static LeaderMethod of(
             InterceptedMethod described, Method method, LeaderOnly annotation, UnaryOperator<String> placeholders) {
         described.checkReturnType(method, annotation.otherwise(), SyncLeadership.class);
