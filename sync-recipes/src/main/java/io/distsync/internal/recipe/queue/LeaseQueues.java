@@ -180,7 +180,7 @@ public final class LeaseQueues implements AutoCloseable {
     /** Starts the request. The future completes on a callback thread, which is then a holder. Completing it from outside cancels the request. */
     public <G> CompletableFuture<Optional<G>> acquireAsync(LockRequest request, Function<HoldHandle, G> grantFactory) {
         request.start(null);
-        CompletableFuture<Optional<G>> future = new Acquisition<>(request);
+        CompletableFuture<Optional<G>> future = new AcquisitionFuture<>(request);
         var unusedToo = future.whenComplete((grant, failure) -> request.cancel());
         var unused = request.result()
                 .whenComplete((result, failure) -> runtime.callbacks().execute(() -> {

@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** The result of an asynchronous acquisition. A thread that waits for it reads as if it had made a blocking call. */
-final class Acquisition<G> extends CompletableFuture<Optional<G>> {
+final class AcquisitionFuture<G> extends CompletableFuture<Optional<G>> {
 
     private final LockRequest request;
 
-    Acquisition(LockRequest request) {
+    AcquisitionFuture(LockRequest request) {
         this.request = request;
     }
 
