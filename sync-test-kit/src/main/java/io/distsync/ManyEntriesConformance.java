@@ -1,5 +1,7 @@
 package io.distsync;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
+import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.backend.Lease;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Selection;
+import io.distsync.testsupport.prerequisite.Needs;
 import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -99,6 +102,7 @@ abstract class ManyEntriesConformance {
     }
 
     @Test
+    @Needs({ADMIN, STORE_TIME})
     @DisplayName("S56: the time to live is that of the lease, and is empty without one")
     void timeToLive() {
         SyncMap<Integer> map = filled(1);
@@ -115,6 +119,7 @@ abstract class ManyEntriesConformance {
     }
 
     @Test
+    @Needs(ADMIN)
     @DisplayName("S46: putAll with ttlOnCreate gives only the new entries a time to live")
     void putAllWithTtlOnCreate() {
         SyncMap<Integer> map = filled(1);
@@ -229,6 +234,7 @@ abstract class ManyEntriesConformance {
     }
 
     @Test
+    @Needs(ADMIN)
     @DisplayName("S57: replaceAll writes no unchanged entry, unless it renews its lease")
     void replaceAllOfUnchangedValues() {
         SyncMap<Integer> map = filled(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
 import io.distsync.boot.SyncListener;
+import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -121,7 +122,8 @@ class MemoryCeilingTest {
     }
 
     private static String classPath(boolean web) {
-        Stream<String> modules = Stream.of(SyncService.class, SyncListener.class, Waits.class, Measurement.class)
+        Stream<String> modules = Stream.of(
+                        SyncService.class, SyncLocks.class, SyncListener.class, Waits.class, Measurement.class)
                 .map(type -> Path.of(URI.create(type.getProtectionDomain()
                                 .getCodeSource()
                                 .getLocation()

@@ -299,8 +299,7 @@ final class StoreViews<V> {
                     .filter(key -> key.length() <= Limits.MAX_KEY_LENGTH)
                     .toList();
             boolean mayContainUnlistedKeys = others instanceof SortedSet<?> sorted && sorted.comparator() != null;
-            return mayContainUnlistedKeys ? super.removeAll(others)
-                    : map.bulk().removeAll(keys) > 0;
+            return mayContainUnlistedKeys ? super.removeAll(others) : map.bulk().removeAll(keys) > 0;
         }
 
         @Override
