@@ -5,6 +5,7 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Lease;
 import io.distsync.backend.Mutation;
@@ -105,6 +106,7 @@ abstract class ManyEntriesConformance {
     @Needs({ADMIN, STORE_TIME})
     @DisplayName("S56: the time to live is that of the lease, and is empty without one")
     void timeToLive() {
+        assumeAdmin();
         SyncMap<Integer> map = filled(1);
         map.put("leased", 1, LeaseOptions.ttl(TTL));
 
@@ -122,6 +124,7 @@ abstract class ManyEntriesConformance {
     @Needs(ADMIN)
     @DisplayName("S46: putAll with ttlOnCreate gives only the new entries a time to live")
     void putAllWithTtlOnCreate() {
+        assumeAdmin();
         SyncMap<Integer> map = filled(1);
         map.put("window", 1, LeaseOptions.ttl(TTL));
 
@@ -237,6 +240,7 @@ abstract class ManyEntriesConformance {
     @Needs(ADMIN)
     @DisplayName("S57: replaceAll writes no unchanged entry, unless it renews its lease")
     void replaceAllOfUnchangedValues() {
+        assumeAdmin();
         SyncMap<Integer> map = filled(2);
         Version head = nodes().head(map.topic());
 
@@ -291,5 +295,9 @@ abstract class ManyEntriesConformance {
 
     private static String key(int number) {
         return String.format(Locale.ROOT, "k%04d", number);
+    }
+
+    private void assumeAdmin() {
+        assumeTrue(nodes().open().backend().admin().isPresent(), "the backend does not implement StoreAdmin");
     }
 }
