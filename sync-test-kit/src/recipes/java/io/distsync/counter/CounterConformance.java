@@ -315,7 +315,7 @@ public abstract class CounterConformance extends RecipeConformance {
         Node a = new Node(nodes, lease);
         LeasedCounter b = new Node(nodes).leased();
         a.leased().add("x", 5);
-        eventually().until(() -> b.total("x") == 5);
+        eventually().until(() -> b.total("x") == 5 && a.leased().total("x") == 5);
         a.cut();
         a.leased().add("x", -5);
         eventually().during(Duration.ofMillis(300)).until(() -> a.leased().total("x") == 0);
