@@ -1,5 +1,6 @@
 package io.distsync.internal.recipe.queue;
 
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.CommitOutcome;
 import io.distsync.CommitOutcome.Written;
 import io.distsync.LeaseOptions;
@@ -81,7 +82,7 @@ public final class MinimumHoldMarkers {
 
         private final String lock;
 
-        /** The values of the writes since the last reply. They identify this marker if its version is unknown. */
+        /** The values of the writes with an unknown outcome. They identify this marker until a reply gives its version. */
         private final Set<String> unconfirmed = new HashSet<>();
 
         private Version version = Version.ABSENT;
@@ -103,7 +104,6 @@ public final class MinimumHoldMarkers {
 
         private boolean write(Duration period, Predicate<@Nullable Versioned<String>> mayReplace) {
             String end = endOf(period);
-            unconfirmed.add(end);
             try (SyncMap<String> map = service.map(topic(lock))) {
                 for (Version expected = version; ; ) {
                     Version checked = expected;
@@ -129,6 +129,9 @@ public final class MinimumHoldMarkers {
                     }
                     expected = current == null ? Version.ABSENT : current.version();
                 }
+            } catch (OutcomeUnknownException e) {
+                unconfirmed.add(end);
+                throw e;
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.distsync.internal.recipe.queue;
 
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers.Marker;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -30,6 +32,22 @@ class MinimumHoldMarkersTest {
             nodeTime.advance(PERIOD.plusSeconds(30));
 
             assertThat(markers.begin("report", PERIOD)).isEqualTo(ends);
+        }
+    }
+
+    @Test
+    void endedMarkerDoesNotMoveASuccessorWithTheSameEnd() {
+        try (SyncService service = SyncService.local()) {
+            MinimumHoldMarkers markers = new MinimumHoldMarkers(service, new VirtualTime());
+            Marker ended = markers.marker("report");
+            assertThat(ended.begin(PERIOD)).isTrue();
+            markers.replace("report", Duration.ZERO);
+            assertThat(markers.begin("report", PERIOD)).isTrue();
+
+            assertThat(ended.move(PERIOD)).isFalse();
+            assertThat(ended.move(Duration.ZERO)).isFalse();
+
+            assertThat(markers.begin("report", PERIOD)).isFalse();
         }
     }
 
