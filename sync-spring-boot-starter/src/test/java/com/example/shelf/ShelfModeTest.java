@@ -178,7 +178,7 @@ class ShelfModeTest {
     void unknownModeListsTheAvailableModes(String imports, CapturedOutput output) {
         assertStartFails("--sync.mode=other", imports);
 
-        assertThat(output).contains(ANALYSIS, "(book-shelf, kafka, local, raft, redis), but is 'other'");
+        assertThat(output).contains(ANALYSIS, "(book-shelf, kafka, local, redis), but is 'other'");
     }
 
     @Test

@@ -99,21 +99,6 @@ class ConfigurationMetadataTest {
             Map.entry("sync.config.publish-event", "false"),
             Map.entry("sync.config.refresh-jitter", "1s"),
             Map.entry("sync.config.refresh-scope", "false"),
-            Map.entry("sync.raft.allow-plaintext", "false"),
-            Map.entry("sync.raft.bind-address", "none"),
-            Map.entry("sync.raft.cluster", "distsync"),
-            Map.entry("sync.raft.directory", "none"),
-            Map.entry("sync.raft.election-timeout", "400ms"),
-            Map.entry("sync.raft.export-file", "none"),
-            Map.entry("sync.raft.listener-address", "none"),
-            Map.entry("sync.raft.max-pending", "10000"),
-            Map.entry("sync.raft.quota", "none"),
-            Map.entry("sync.raft.discard-log-from", "none"),
-            Map.entry("sync.raft.members", "none"),
-            Map.entry("sync.raft.name", "default"),
-            Map.entry("sync.raft.request-timeout", "none"),
-            Map.entry("sync.raft.snapshot-threshold", "8MB"),
-            Map.entry("sync.raft.ssl.bundle", "none"),
             Map.entry("sync.restore.directory", "none"),
             Map.entry("sync.restore.file", "none"),
             Map.entry("sync.restore.replace-bookkeeping", "false"),
@@ -134,8 +119,6 @@ class ConfigurationMetadataTest {
             Map.entry("management.endpoint.syncconfig.show-values", "never"),
             Map.entry("management.endpoint.syncprojections.access", "read_only"),
             Map.entry("management.endpoint.syncprojections.cache.time-to-live", "0ms"),
-            Map.entry("management.endpoint.syncraft.access", "read_only"),
-            Map.entry("management.endpoint.syncraft.cache.time-to-live", "0ms"),
             Map.entry("management.endpoint.sync.access", "unrestricted"),
             Map.entry("management.endpoint.sync.cache.time-to-live", "0ms"),
             Map.entry("management.endpoint.sync.roles", "none"),
@@ -170,7 +153,7 @@ class ConfigurationMetadataTest {
     @Test
     void everyValueOfAnEnumHasAHint() {
         assertThat(hints("sync.mode"))
-                .containsOnlyKeys(Stream.concat(new ModeProviders(null).names().stream(), Stream.of("jdbc"))
+                .containsOnlyKeys(Stream.concat(new ModeProviders(null).names().stream(), Stream.of("jdbc", "raft"))
                         .toList());
         assertThat(hints("management.endpoint.sync.show-values"))
                 .containsOnlyKeys("never", "when-authorized", "always");

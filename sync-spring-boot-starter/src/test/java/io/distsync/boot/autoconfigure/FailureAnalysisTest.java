@@ -211,11 +211,12 @@ class FailureAnalysisTest {
         assertThat(output).contains("Property: " + property).contains("Value: \"ja\"");
     }
 
-    @Test
-    void jdbcModeWithoutItsModuleNamesTheArtifact(CapturedOutput output) {
-        startAndExpectFailure(App.class, null, "--sync.mode=jdbc");
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "raft"})
+    void modeWithoutItsModuleNamesTheArtifact(String mode, CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.mode=" + mode);
 
-        assertThat(output).contains("APPLICATION FAILED TO START").contains("io.distsync:sync-jdbc");
+        assertThat(output).contains("APPLICATION FAILED TO START").contains("io.distsync:sync-" + mode);
     }
 
     @Test
@@ -224,7 +225,7 @@ class FailureAnalysisTest {
 
         assertThat(output)
                 .contains("APPLICATION FAILED TO START")
-                .contains("sync.mode must name a mode on the class path (kafka, local, raft, redis), but is 'redsi'");
+                .contains("sync.mode must name a mode on the class path (kafka, local, redis), but is 'redsi'");
     }
 
     @Test

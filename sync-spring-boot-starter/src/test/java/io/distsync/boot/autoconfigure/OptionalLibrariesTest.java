@@ -110,8 +110,6 @@ class OptionalLibrariesTest {
                         SPRING_INTEGRATION,
                         RESILIENCE4J,
                         SPRING_CLOUD,
-                        "sync-raft",
-                        "ratis-",
                         "reactor-",
                         "spring-boot-cache-",
                         "spring-context-support-",

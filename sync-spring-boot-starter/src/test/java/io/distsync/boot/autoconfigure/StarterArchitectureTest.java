@@ -32,14 +32,7 @@ import org.springframework.context.annotation.Configuration;
 @ArchTag("slow") // The engine of ArchUnit ignores the tags of Jupiter.
 class StarterArchitectureTest {
 
-    private static final String[] MODES = {
-        "..internal.local",
-        "..internal.redis",
-        "..internal.kafka",
-        "..boot.kafka",
-        "..internal.raft",
-        "..autoconfigure.raft"
-    };
+    private static final String[] MODES = {"..internal.local", "..internal.redis", "..internal.kafka", "..boot.kafka"};
 
     private static final String CACHE_FORMAT =
             ".*\\.cache\\.(CacheValueFormat|Container|ObjectLayout|Scalar|TrustedClasses|Value(De|En)coder)\\b.*";
@@ -165,15 +158,6 @@ class StarterArchitectureTest {
             .resideInAnyPackage(
                     "org.apache.kafka..internals..", "org.apache.kafka..utils..", "org.apache.kafka.clients")
             .because("Kafka changes them without notice");
-
-    @ArchTest
-    static final ArchRule raftStaysInItsPackage = noClasses()
-            .that()
-            .resideOutsideOfPackages("io.distsync.boot.autoconfigure.raft", "io.distsync.boot.internal.raft")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("org.apache.ratis..", "io.distsync.backend.raft..")
-            .because("the service must start without them");
 
     @ArchTest
     static final ArchRule sharedCodeKnowsNoMode = noClasses()

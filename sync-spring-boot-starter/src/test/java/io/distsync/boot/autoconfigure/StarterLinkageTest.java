@@ -15,7 +15,7 @@ import org.springframework.boot.SpringBootVersion;
 class StarterLinkageTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"sync-core", "sync-recipes", "sync-raft", "sync-spring-boot-starter", "sync-test-kit"})
+    @ValueSource(strings = {"sync-core", "sync-recipes", "sync-spring-boot-starter", "sync-test-kit"})
     void everyReferenceResolves(String module) {
         assertThat(Linkage.problemsOf(module)).isEmpty();
     }

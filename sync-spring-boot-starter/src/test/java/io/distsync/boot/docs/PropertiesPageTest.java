@@ -1,9 +1,8 @@
 package io.distsync.boot.docs;
 
-import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.RecordedApi;
 import io.distsync.testsupport.docs.Repository;
-import java.io.IOException;
-import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Generates docs/reference/properties.md from the configuration metadata. */
 class PropertiesPageTest {
@@ -23,22 +21,25 @@ class PropertiesPageTest {
     private static final int SMALLEST_SECTION = 3;
 
     @Test
-    void everyPropertyIsListedWithItsDefault() throws IOException {
-        List<JsonNode> properties = properties();
+    void everyPropertyIsListedWithItsDefault() {
+        List<JsonNode> properties = RecordedApi.properties("sync-spring-boot-starter");
         Map<String, Long> sizes =
                 properties.stream().collect(Collectors.groupingBy(PropertiesPageTest::prefix, Collectors.counting()));
-        Map<String, StringBuilder> sections = new TreeMap<>(Comparator.comparing((String name) -> !name.equals(GENERAL))
-                .thenComparing(ACTUATOR::equals)
-                .thenComparing(Comparator.naturalOrder()));
+        Map<String, List<JsonNode>> sections =
+                new TreeMap<>(Comparator.comparing((String name) -> !name.equals(GENERAL))
+                        .thenComparing(ACTUATOR::equals)
+                        .thenComparing(Comparator.naturalOrder()));
         for (JsonNode property : properties) {
             String prefix = prefix(property);
-            sections.computeIfAbsent(
-                            sizes.get(prefix) < SMALLEST_SECTION ? GENERAL : prefix,
-                            name -> new StringBuilder(
-                                    "\n## " + name + "\n\n| Property | Default | Meaning |\n|---|---|---|\n"))
-                    .append(row(property));
+            sections.computeIfAbsent(sizes.get(prefix) < SMALLEST_SECTION ? GENERAL : prefix, name -> new ArrayList<>())
+                    .add(property);
         }
-        Repository.compare("docs/reference/properties.md", "properties", String.join("", sections.values()));
+        Repository.compare(
+                "docs/reference/properties.md",
+                "properties",
+                sections.entrySet().stream()
+                        .map(section -> ReferencePages.properties(section.getKey(), section.getValue()))
+                        .collect(Collectors.joining()));
     }
 
     private static String prefix(JsonNode property) {
@@ -47,27 +48,5 @@ class PropertiesPageTest {
             return ACTUATOR;
         }
         return name.length == 2 ? GENERAL : "sync." + name[1];
-    }
-
-    private static String row(JsonNode property) {
-        String value = property.path("defaultValue").asString("");
-        return "| `%s` | %s | %s |\n"
-                .formatted(
-                        property.get("name").asString(),
-                        value.isEmpty() ? "" : "`" + value + "`",
-                        property.get("description").asString());
-    }
-
-    private static List<JsonNode> properties() throws IOException {
-        try (InputStream in =
-                SyncProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
-            return JsonMapper.shared()
-                    .readTree(in)
-                    .get("properties")
-                    .valueStream()
-                    .sorted(Comparator.comparing(
-                            property -> property.get("name").asString()))
-                    .toList();
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.distsync.internal.recipe.queue;
 
-import io.distsync.error.OutcomeUnknownException;
 import io.distsync.CommitOutcome;
 import io.distsync.CommitOutcome.Written;
 import io.distsync.LeaseOptions;
@@ -11,6 +10,7 @@ import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
 import io.distsync.Versioned;
 import io.distsync.backend.BackendInfo;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.recipe.inventory.NamedTopics;
 import io.distsync.internal.recipe.inventory.TopicContents;

@@ -1,7 +1,5 @@
 package io.distsync.internal.recipe.queue;
 
-import io.distsync.internal.recipe.queue.MinimumHoldMarkers.Marker;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
@@ -9,9 +7,11 @@ import io.distsync.backend.BackendInfo;
 import io.distsync.backend.ForwardingSyncBackend;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.internal.recipe.queue.MinimumHoldMarkers.Marker;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

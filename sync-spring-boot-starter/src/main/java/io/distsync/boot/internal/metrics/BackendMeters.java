@@ -34,14 +34,8 @@ public final class BackendMeters implements MeterBinder {
         SyncMeter.CALLS_SHED
                 .counter(Shedding.on(service.backend()), Shedding::calls)
                 .register(registry);
-        BackendInfo backend = service.status().backend();
-        if (backend.broadcast() != null) {
+        if (service.status().backend().broadcast() != null) {
             bindBroadcast(registry);
-        }
-        if (backend.name().equals(JdbcMeter.BACKEND)) {
-            for (JdbcMeter meter : JdbcMeter.values()) {
-                meter.gauge(service, it -> meter.read(it.status().backend())).register(registry);
-            }
         }
     }
 

@@ -95,7 +95,9 @@ final class IgnoredSettings {
         this.beans = context.getBeanFactory();
         this.origin = origin;
         this.mode = mode;
-        this.modeNames = new ModeProviders(context.getClassLoader()).names();
+        this.modeNames = Stream.concat(
+                        new ModeProviders(context.getClassLoader()).names().stream(), ModeProviders.MODULES.stream())
+                .toList();
     }
 
     /** Returns the names of the ignored settings. It returns no values, because they may be secrets. */

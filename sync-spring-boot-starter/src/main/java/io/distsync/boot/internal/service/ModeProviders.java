@@ -21,6 +21,9 @@ public final class ModeProviders {
     /** The name is also an element of property names. */
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(-[a-z0-9]+)*");
 
+    /** The modes that have a module of their own. */
+    static final List<String> MODULES = List.of("jdbc", "raft");
+
     private final Map<String, SyncModeProvider> byName = new TreeMap<>();
 
     public ModeProviders(@Nullable ClassLoader classLoader) {
@@ -68,10 +71,10 @@ public final class ModeProviders {
 
     public SyncModeProvider named(String name) {
         SyncModeProvider provider = byName.get(canonical(name));
-        if (provider == null && canonical(name).equals("jdbc")) {
+        if (provider == null && MODULES.contains(canonical(name))) {
             throw new SyncConfigurationException(
-                    "sync.mode is 'jdbc', but the module of this mode is not on the class path.",
-                    "Add the dependency io.distsync:sync-jdbc.");
+                    "sync.mode is '" + canonical(name) + "', but the module of this mode is not on the class path.",
+                    "Add the dependency io.distsync:sync-" + canonical(name) + ".");
         }
         if (provider == null) {
             throw new InvalidSyncPropertyException(

@@ -7,11 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.distsync.SyncService;
-import io.distsync.backend.BackendInfo;
-import io.distsync.backend.raft.RaftSyncBackend;
-import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.event.SyncEventAutoConfiguration;
-import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
 import io.distsync.boot.internal.EndpointWritesConfiguration;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
@@ -22,76 +18,31 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.mockito.Mockito;
-import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
-import org.springframework.boot.actuate.autoconfigure.endpoint.jmx.JmxEndpointAutoConfiguration;
-import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointAutoConfiguration;
 import org.springframework.boot.actuate.endpoint.Access;
-import org.springframework.boot.actuate.endpoint.ExposableEndpoint;
-import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.EndpointExtension;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
-import org.springframework.boot.actuate.endpoint.jmx.JmxEndpointsSupplier;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.autoconfigure.jmx.JmxAutoConfiguration;
-import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ReflectionUtils;
 
 @SlowTest
-class EndpointAccessTest {
+class EndpointAccessTest extends EndpointAccessConformance {
 
-    @ParameterizedTest
-    @CsvSource({
-        "endpoints.enabled-by-default=true, false",
-        "endpoints.access.default=unrestricted, false",
-        "endpoints.access.default=read-only, false",
-        "endpoint.ID.enabled=true, false",
-        "endpoint.ID.access=unrestricted, true",
-        "endpoints.enabled-by-default=true endpoint.ID.access=unrestricted, true",
-        "endpoints.enabled-by-default=true endpoint.ID.access=read-only, false",
-        "endpoint.ID.access=unrestricted endpoints.access.max-permitted=read-only, false"
-    })
-    void onlyTheAccessOfTheEndpointOpensItsWrites(String settings, boolean isOpen) {
-        new WebApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(
-                        EndpointAutoConfiguration.class,
-                        WebEndpointAutoConfiguration.class,
-                        JmxAutoConfiguration.class,
-                        JmxEndpointAutoConfiguration.class,
-                        SyncAutoConfiguration.class,
-                        SyncRaftAutoConfiguration.class,
-                        SyncEventAutoConfiguration.class))
-                .withInitializer(
-                        context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
-                .withBean(RaftSyncBackend.class, EndpointAccessTest::member)
-                .withBean(SyncService.class, SyncService::local)
-                .withUserConfiguration(Ledger.class)
-                .withPropertyValues(
-                        "spring.jmx.enabled=true",
-                        "management.endpoints.web.exposure.include=*",
-                        "management.endpoints.jmx.exposure.include=*")
-                .withPropertyValues(Stream.of(settings.split(" "))
-                        .flatMap(setting -> Stream.of("syncraft", "syncprojections")
-                                .map(id -> "management." + setting.replace("ID", id)))
-                        .toArray(String[]::new))
-                .run(context -> assertThat(Stream.<ExposableEndpoint<?>>concat(
-                                context.getBean(WebEndpointsSupplier.class).getEndpoints().stream(),
-                                context.getBean(JmxEndpointsSupplier.class).getEndpoints().stream()))
-                        .hasSize(3)
-                        .allSatisfy(endpoint -> assertThat(endpoint.getOperations().stream()
-                                        .anyMatch(operation -> operation.getType() != OperationType.READ))
-                                .as("%s has writes", endpoint.getEndpointId())
-                                .isEqualTo(isOpen)));
+    EndpointAccessTest() {
+        super("syncprojections", 2);
+    }
+
+    @Override
+    WebApplicationContextRunner withEndpoint(WebApplicationContextRunner application) {
+        return application
+                .withConfiguration(AutoConfigurations.of(SyncEventAutoConfiguration.class))
+                .withUserConfiguration(Ledger.class);
     }
 
     static class Ledger {
@@ -103,12 +54,6 @@ class EndpointAccessTest {
         }
     }
 
-    private static RaftSyncBackend member() {
-        RaftSyncBackend member = Mockito.mock(RaftSyncBackend.class);
-        Mockito.when(member.info()).thenReturn(BackendInfo.of("raft"));
-        return member;
-    }
-
     @Test
     void newEndpointsWithWritesNeedTheirOwnAccessProperty() {
         JavaClasses starter = new ClassFileImporter()
@@ -117,7 +62,8 @@ class EndpointAccessTest {
 
         assertThat(openedByTheDefault(starter))
                 .as("endpoints whose @Bean method lacks @ConditionalOnProperty(\"management.endpoint.ID.access\")")
-                .isEqualTo(EndpointWritesConfiguration.ENDPOINTS);
+                .isNotEmpty()
+                .isSubsetOf(EndpointWritesConfiguration.ENDPOINTS);
     }
 
     @Test

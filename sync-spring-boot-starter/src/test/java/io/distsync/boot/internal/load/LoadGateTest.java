@@ -46,7 +46,6 @@ import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +62,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -348,24 +346,6 @@ class LoadGateTest {
                     .as("a later read")
                     .isFalse();
         }
-    }
-
-    @Test
-    @ServerTest
-    @DisplayName("F37: a Raft member without a majority starts, but is not ready")
-    void raftWithoutMajority(@TempDir Path directory) {
-        var context = run(new SpringApplicationBuilder(App.class, Calls.class, DenyList.class)
-                .web(WebApplicationType.NONE)
-                .properties(
-                        "sync.mode=raft",
-                        "sync.raft.name=a",
-                        "sync.raft.directory=" + directory,
-                        "sync.raft.members=a=localhost:" + Ports.free() + ",b=localhost:" + Ports.free(),
-                        "sync.lifecycle.load-stall-timeout=1d"));
-
-        assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
-        assertThat(context.getBean(SyncService.class).status().notCurrent()).hasSize(1);
-        context.close();
     }
 
     @ParameterizedTest

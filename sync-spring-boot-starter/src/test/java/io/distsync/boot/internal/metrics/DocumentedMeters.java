@@ -4,29 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
 import io.distsync.boot.autoconfigure.metrics.MeterTag;
-import io.distsync.testsupport.api.PublicApi;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
 
-/** Finds the documented meters and compares them with registered meters. */
+/** Compares documented meters with registered meters. */
 public final class DocumentedMeters {
 
     private DocumentedMeters() {}
-
-    /** Returns the meters of all packages, starting with those of the service. */
-    static List<DocumentedMeter> all() {
-        return PublicApi.classesOfModule(DocumentedMeter.class)
-                .filter(type -> type.isEnum() && DocumentedMeter.class.isAssignableFrom(type))
-                .sorted(Comparator.comparing((Class<?> type) -> type != SyncMeter.class)
-                        .thenComparing(Class::getName))
-                .flatMap(type -> Arrays.stream(type.getEnumConstants()))
-                .map(DocumentedMeter.class::cast)
-                .toList();
-    }
 
     /** Asserts that the registry contains each of the meters with its documented type, unit, description and tags. */
     public static void assertRegistered(MeterRegistry registry, DocumentedMeter... meters) {

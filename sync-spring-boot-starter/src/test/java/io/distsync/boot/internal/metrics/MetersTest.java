@@ -8,28 +8,25 @@ import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo.Broadcast;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.LeaderOnly;
+import io.distsync.boot.RecordedApi;
 import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
-import io.distsync.boot.autoconfigure.metrics.MeterTag;
 import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.boot.autoconfigure.observation.SyncObservation;
+import io.distsync.boot.docs.ReferencePages;
 import io.distsync.registry.SyncRegistry;
 import io.distsync.testsupport.docs.Repository;
 import io.micrometer.common.docs.KeyName;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -43,21 +40,11 @@ class MetersTest {
 
     @Test
     void everyMeterIsDocumented() {
-        StringBuilder table = new StringBuilder("| meter | kind | unit | tags | in Prometheus | meaning |\n");
-        table.append("|---|---|---|---|---|---|\n");
-        for (DocumentedMeter meter : DocumentedMeters.all()) {
-            table.append("| `%s` | %s | %s | %s | `%s` | %s |%n"
-                    .formatted(
-                            meter.getName(),
-                            kind(meter.getType()),
-                            meter.getBaseUnit() == null ? "" : meter.getBaseUnit(),
-                            Arrays.stream(meter.getKeyNames())
-                                    .map(MetersTest::tag)
-                                    .collect(Collectors.joining("; ")),
-                            prometheus(meter),
-                            meter.description()));
-        }
-        Repository.compare("docs/reference/meters.md", "meters", table.toString());
+        List<DocumentedMeter> serviceFirst = RecordedApi.constants(SyncMeter.class, DocumentedMeter.class)
+                .sorted(Comparator.comparing(meter -> !(meter instanceof SyncMeter)))
+                .toList();
+
+        Repository.compare("docs/reference/meters.md", "meters", ReferencePages.meters(serviceFirst));
     }
 
     @Test
@@ -110,42 +97,8 @@ class MetersTest {
                 .hasMessage("outcome must be one of [applied, not_applied, unknown], not lost");
     }
 
-    private static String kind(Meter.Type type) {
-        return type == Meter.Type.DISTRIBUTION_SUMMARY ? "summary" : type.name().toLowerCase(Locale.ROOT);
-    }
-
     private static String names(KeyName... keys) {
         return Arrays.stream(keys).map(key -> "`" + key.asString() + "`").collect(Collectors.joining(", "));
-    }
-
-    private static String tag(KeyName tag) {
-        List<String> possible = ((MeterTag) tag).possible();
-        return "`" + tag.asString() + "`"
-                + (possible.isEmpty() ? "" : possible.stream().collect(Collectors.joining("`, `", ": `", "`")));
-    }
-
-    /** Returns the meter's Prometheus name, or {@code prefix_{a,b}} if it has several series. */
-    private static String prometheus(DocumentedMeter meter) {
-        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        switch (meter.getType()) {
-            case COUNTER -> meter.counter().register(registry);
-            case TIMER -> meter.timer().register(registry);
-            case DISTRIBUTION_SUMMARY -> meter.summary().register(registry);
-            default -> meter.gauge(registry, it -> 0).register(registry);
-        }
-        List<String> names = registry.scrape()
-                .lines()
-                .filter(Predicate.not(line -> line.startsWith("#")))
-                .map(line -> line.split("[ {]", 2)[0])
-                .toList();
-        if (names.size() == 1) {
-            return names.get(0);
-        }
-        String first = names.get(0);
-        String common = first.substring(0, first.lastIndexOf('_') + 1);
-        return names.stream()
-                .map(name -> name.substring(common.length()))
-                .collect(Collectors.joining(",", common + "{", "}"));
     }
 
     static class Importer {

@@ -7,7 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
-import io.distsync.boot.autoconfigure.raft.SyncRaftAutoConfiguration;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,16 +36,18 @@ class BeanNameClashTest {
         "syncService, true, local",
         "syncRegistry, true, local",
         "syncBackend, true, local",
-        "syncBackend, true, raft",
         "syncLockLifecycle, false, local",
         "syncLockLifecycle, true, local"
     })
     void componentMustBeRenamed(String name, boolean overriding, String mode, CapturedOutput output) throws Exception {
+        assertComponentIsRefused(application(overriding).properties("sync.mode=" + mode), name, output);
+    }
+
+    static void assertComponentIsRefused(SpringApplicationBuilder application, String name, CapturedOutput output)
+            throws IOException {
         MetadataReader component = new SimpleMetadataReaderFactory().getMetadataReader(Unrelated.class.getName());
-        SpringApplicationBuilder application = application(overriding)
-                .properties("sync.mode=" + mode)
-                .initializers(context -> ((BeanDefinitionRegistry) context)
-                        .registerBeanDefinition(name, new ScannedGenericBeanDefinition(component)));
+        application.initializers(context -> ((BeanDefinitionRegistry) context)
+                .registerBeanDefinition(name, new ScannedGenericBeanDefinition(component)));
 
         assertRefused(application, name, output);
     }
@@ -90,7 +92,7 @@ class BeanNameClashTest {
                 .doesNotContain("enabling overriding");
     }
 
-    private static SpringApplicationBuilder application(boolean overriding, Class<?>... sources) {
+    static SpringApplicationBuilder application(boolean overriding, Class<?>... sources) {
         return new SpringApplicationBuilder(sources)
                 .sources(Starter.class)
                 .web(WebApplicationType.NONE)
@@ -99,11 +101,7 @@ class BeanNameClashTest {
                 .properties("spring.main.allow-bean-definition-overriding=" + overriding);
     }
 
-    @ImportAutoConfiguration({
-        SyncAutoConfiguration.class,
-        SyncLockAutoConfiguration.class,
-        SyncRaftAutoConfiguration.class
-    })
+    @ImportAutoConfiguration({SyncAutoConfiguration.class, SyncLockAutoConfiguration.class})
     static class Starter {}
 
     static class Unrelated {}

@@ -24,7 +24,6 @@ import io.distsync.boot.internal.config.importing.SyncConfigProperties;
 import io.distsync.boot.internal.endpoint.RecipeDescriptors;
 import io.distsync.boot.internal.endpoint.SyncEndpoint;
 import io.distsync.boot.internal.endpoint.SyncEndpointWebExtension;
-import io.distsync.boot.internal.raft.SyncRaftProperties;
 import io.distsync.boot.test.SyncTestAutoConfiguration;
 import io.distsync.boot.web.SyncStreamProperties;
 import io.lettuce.core.RedisClient;
@@ -188,10 +187,9 @@ class RuntimeHintsTest {
                         "DeclaredTypes org.springframework.util.ClassUtils.resolveClassName",
                         // The console registers its files.
                         "PageFiles java.lang.Class.getResourceAsStream",
-                        // Checks for Spring Security and for the Raft module.
+                        // Checks for Spring Security.
                         "ConsoleHeaders java.lang.Class.getClassLoader",
                         "ConsoleHeaders org.springframework.util.ClassUtils.isPresent",
-                        "RaftExportListener org.springframework.util.ClassUtils.isPresent",
                         // A native image has no class files, and omits this check.
                         "SelfInvocations org.springframework.util.ReflectionUtils.findMethod",
                         "SelfInvocations java.lang.Class.getResourceAsStream",
@@ -425,13 +423,9 @@ class RuntimeHintsTest {
 
     record Order(String id) {}
 
-    /** Also enables the properties that belong to another mode or need the {@code sync:} import. */
+    /** Also enables the properties that need the {@code sync:} import. */
     @Configuration(proxyBeanMethods = false)
-    @EnableConfigurationProperties({
-        SyncRaftProperties.class,
-        SyncConfigProperties.class,
-        SyncConfigEndpointProperties.class
-    })
+    @EnableConfigurationProperties({SyncConfigProperties.class, SyncConfigEndpointProperties.class})
     @AutoConfigurationPackage(basePackageClasses = Declared.class)
     @Import({Jobs.class, Inheriting.class, WorkImplementation.class})
     static class Application {

@@ -63,8 +63,7 @@ class StartupReportTest {
 
     private final ApplicationContextRunner withoutMode = runner.withPropertyValues(
                     "sync.mode=", "spring.main.cloud-platform=none")
-            .withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class))
-            .withClassLoader(new FilteredClassLoader("io.distsync.backend.raft"));
+            .withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class));
 
     private final LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
 
@@ -166,8 +165,7 @@ class StartupReportTest {
     }
 
     @Test
-    void moduleOfAModeOrOwnRedisFactoryFailsTheStartWithoutAMode() {
-        assertNeedsMode(runner.withPropertyValues("sync.mode="), "sync-raft is on the class path");
+    void ownRedisFactoryFailsTheStartWithoutAMode() {
         assertNeedsMode(
                 withoutMode.withBean(
                         "sessions", LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", 1)),

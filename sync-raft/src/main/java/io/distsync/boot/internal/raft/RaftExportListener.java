@@ -16,7 +16,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
-import org.springframework.util.ClassUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Exports the directory of a stopped member and ends the process, if {@code sync.raft.export-file} is set. It runs before an
@@ -34,38 +34,35 @@ final class RaftExportListener implements ApplicationListener<ApplicationEnviron
 
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-        Binder binder = Binder.get(event.getEnvironment());
-        BindResult<String> file = binder.bind(PROPERTY, String.class);
+        BindResult<String> file = Binder.get(event.getEnvironment()).bind(PROPERTY, String.class);
         if (!file.isBound() || SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
             return;
         }
-        if (file.get().isBlank()) {
-            throw new InvalidSyncPropertyException(PROPERTY, file.get(), "must not be empty");
-        }
-        if (!ClassUtils.isPresent(
-                "io.distsync.backend.raft.RaftSyncBackend",
-                event.getSpringApplication().getClassLoader())) {
-            throw new SyncConfigurationException(
-                    PROPERTY + " is set, but the application has no Raft mode",
-                    "Add the dependency io.distsync:sync-raft.");
-        }
-        export(
-                binder.bindOrCreate("sync.raft", SyncRaftProperties.class).determineDirectory(),
-                file.get(),
-                BackupOrigins.of(event.getEnvironment()));
+        Export.run(event.getEnvironment(), file.get());
         System.exit(0);
     }
 
-    private static void export(Path directory, String file, BackupOrigin origin) {
-        try {
-            RaftSyncBackend.exportOffline(directory, Path.of(file), origin);
-        } catch (IOException | IllegalArgumentException | SyncException e) {
-            SyncConfigurationException failure = new SyncConfigurationException(
-                    "The export to " + file + " failed: " + e.getMessage(),
-                    "Set sync.raft.directory to the directory of a stopped member, and " + PROPERTY
-                            + " to a new file outside of it. To start the application, remove " + PROPERTY + ".");
-            failure.initCause(e);
-            throw failure;
+    /** Has the references to the starter, because the listener also runs in an application without it. */
+    private static final class Export {
+
+        static void run(ConfigurableEnvironment environment, String file) {
+            if (file.isBlank()) {
+                throw new InvalidSyncPropertyException(PROPERTY, file, "must not be empty");
+            }
+            Path directory = Binder.get(environment)
+                    .bindOrCreate("sync.raft", SyncRaftProperties.class)
+                    .determineDirectory();
+            BackupOrigin origin = BackupOrigins.of(environment);
+            try {
+                RaftSyncBackend.exportOffline(directory, Path.of(file), origin);
+            } catch (IOException | IllegalArgumentException | SyncException e) {
+                SyncConfigurationException failure = new SyncConfigurationException(
+                        "The export to " + file + " failed: " + e.getMessage(),
+                        "Set sync.raft.directory to the directory of a stopped member, and " + PROPERTY
+                                + " to a new file outside of it. To start the application, remove " + PROPERTY + ".");
+                failure.initCause(e);
+                throw failure;
+            }
         }
     }
 }

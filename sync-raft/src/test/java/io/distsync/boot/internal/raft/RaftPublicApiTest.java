@@ -1,19 +1,23 @@
-package io.distsync.backend.raft;
+package io.distsync.boot.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.testsupport.api.ApiFile;
-import io.distsync.testsupport.api.PublicApi;
+import io.distsync.backend.raft.RaftSyncBackend;
+import io.distsync.boot.RecordedApi;
+import io.distsync.boot.docs.ReferencePages;
 import io.distsync.testsupport.docs.Repository;
 import org.junit.jupiter.api.Test;
 
 class RaftPublicApiTest {
 
-    private final PublicApi api = PublicApi.ofModule(RaftSyncBackend.class);
-
     @Test
     void everythingRecordedIsStillThere() {
-        ApiFile.of("sync-raft").verify(api);
+        RecordedApi.verify("sync-raft", RaftSyncBackend.class);
+    }
+
+    @Test
+    void everyPropertyAndMeterIsListed() {
+        ReferencePages.verifyMode("raft", RaftSyncBackend.class);
     }
 
     /** A Ratis type in a signature would tie users to one version of Ratis. */

@@ -1,4 +1,4 @@
-package io.distsync.boot.internal.metrics;
+package io.distsync.boot.jdbc;
 
 import io.distsync.backend.BackendInfo;
 import io.distsync.boot.autoconfigure.metrics.DocumentedMeter;
@@ -15,8 +15,6 @@ enum JdbcMeter implements DocumentedMeter {
             "sync.jdbc.free.connections",
             "freeConnections",
             "Number of further connections that PostgreSQL would accept from this node");
-
-    static final String BACKEND = "jdbc";
 
     @SuppressWarnings("ImmutableEnumChecker") // The definition is immutable.
     private final Definition definition;

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Lazy;
  * RaftSyncBackend} that the application defines.
  */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
-@ConditionalOnClass(value = RaftSyncBackend.class, name = "org.apache.ratis.server.RaftServer")
+@ConditionalOnClass(value = SyncProperties.class, name = "org.apache.ratis.server.RaftServer")
 @ConditionalOnFlag(value = "sync.enabled", matchIfMissing = true)
 @Import({RaftHealthConfiguration.class, RaftMetricsConfiguration.class, RaftEndpointConfiguration.class})
 public final class SyncRaftAutoConfiguration {

@@ -69,10 +69,17 @@ class SyncRaftAutoConfigurationTest {
                         assertThat(context).hasSingleBean(SyncService.class).doesNotHaveBean(RaftSyncBackend.class));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"io.distsync.backend.raft", "org.apache.ratis"})
-    void missingModuleIsNamed(String hidden) {
-        raft().withClassLoader(new FilteredClassLoader(hidden))
+    @Test
+    void moduleFailsTheStartWithoutAMode() {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))
+                .run(context ->
+                        assertThat(analysis(context.getStartupFailure())).contains("sync-raft is on the class path"));
+    }
+
+    @Test
+    void missingModuleIsNamed() {
+        raft().withClassLoader(new FilteredClassLoader("org.apache.ratis"))
                 .run(context -> assertThat(analysis(context.getStartupFailure()))
                         .contains("Add the dependency io.distsync:sync-raft"));
     }

@@ -46,8 +46,6 @@ final class RaftModeProvider implements SyncModeProvider {
 
     @Override
     public Map<String, List<String>> requiredLibraries() {
-        return Map.of(
-                "io.distsync:sync-raft",
-                List.of("io.distsync.backend.raft.RaftSyncBackend", "org.apache.ratis.server.RaftServer"));
+        return Map.of("io.distsync:sync-raft", List.of("org.apache.ratis.server.RaftServer"));
     }
 }
