@@ -33,7 +33,7 @@ final class HandleLeaks {
             LogEvent.HANDLE_LEAKED
                     .on(log)
                     .log(
-                            "Topic '{}' has {} open handles without a listener, and each takes memory until it is closed. RetainedPart one"
+                            "Topic '{}' has {} open handles without a listener, and each takes memory until it is closed. Keep one"
                                     + " handle in a field, or close each with try-with-resources",
                             topic,
                             views.size());

@@ -19,7 +19,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Tests the packaged core with only the required dependencies of the starter, which exclude Caffeine. */
+/** Tests the packaged recipes with only the required dependencies of the starter, which exclude Caffeine. */
 @ServerTest
 class MinimalClassPathTest {
 
