@@ -10,7 +10,6 @@ import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.codec.ExactFormat;
-import io.distsync.internal.codec.JsonSyntax;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import java.util.Collection;

@@ -12,7 +12,7 @@ import io.distsync.election.ElectionRule.Step;
 import io.distsync.election.ElectionRule.Vacate;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Randomness;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.LossReason;

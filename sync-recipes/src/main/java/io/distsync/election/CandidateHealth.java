@@ -1,7 +1,7 @@
 package io.distsync.election;
 
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;

@@ -13,7 +13,7 @@ import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.context.FirstLoad;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;

@@ -18,7 +18,7 @@ import io.distsync.event.internal.read.Receipt;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.recipe.node.NodeEntry;
-import io.distsync.internal.text.FailureText;
+import io.distsync.internal.recipe.FailureText;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.Arrays;

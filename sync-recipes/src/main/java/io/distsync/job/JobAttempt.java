@@ -12,7 +12,7 @@ import io.distsync.internal.recipe.FinishableRun;
 import io.distsync.internal.recipe.RunState;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.internal.service.RecipeMap;
-import io.distsync.internal.text.FailureText;
+import io.distsync.internal.recipe.FailureText;
 import io.distsync.job.JobRule.Facts;
 import io.distsync.job.JobRule.Transition;
 import io.distsync.job.SlotWriter.Context;

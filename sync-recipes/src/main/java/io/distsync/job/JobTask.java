@@ -1,6 +1,6 @@
 package io.distsync.job;
 
-import io.distsync.internal.concurrent.ForeignWork;
+import io.distsync.internal.recipe.ForeignWork;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -6,7 +6,7 @@ import io.distsync.CommitOutcome.Committed;
 import io.distsync.CommitOutcome.Conflict;
 import io.distsync.SyncMap;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.Callbacks;

@@ -6,7 +6,7 @@ import io.distsync.TopicOwner.Trait;
 import io.distsync.admin.ResourceKind;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Randomness;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.message.Ranges;

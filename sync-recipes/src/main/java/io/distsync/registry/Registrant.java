@@ -13,7 +13,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.internal.concurrent.Randomness;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.Listeners;

@@ -2,7 +2,7 @@ package io.distsync.shard;
 
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;

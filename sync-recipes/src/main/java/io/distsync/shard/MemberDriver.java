@@ -1,7 +1,7 @@
 package io.distsync.shard;
 
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;

@@ -14,7 +14,7 @@ import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
 import io.distsync.internal.recipe.inventory.NamedTopics;
 import io.distsync.internal.text.TopicName;
-import io.distsync.internal.text.XxHash64;
+import io.distsync.internal.recipe.XxHash64;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.distsync.registry.balance;
 
-import io.distsync.internal.text.XxHash64;
+import io.distsync.internal.recipe.XxHash64;
 import io.distsync.registry.ServiceInstance;
 import java.util.Arrays;
 import java.util.function.IntSupplier;

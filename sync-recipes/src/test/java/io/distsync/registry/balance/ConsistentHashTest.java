@@ -2,7 +2,7 @@ package io.distsync.registry.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.internal.text.XxHash64;
+import io.distsync.internal.recipe.XxHash64;
 import io.distsync.registry.ServiceInstance;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.tier.SlowTest;

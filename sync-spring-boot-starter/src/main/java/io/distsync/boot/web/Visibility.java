@@ -2,7 +2,7 @@ package io.distsync.boot.web;
 
 import io.distsync.MapChange;
 import io.distsync.Versioned;
-import io.distsync.internal.text.XxHash64;
+import io.distsync.internal.recipe.XxHash64;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.context.GrantScopes;
 import io.distsync.internal.message.Text;
 import io.distsync.lease.LossReason;

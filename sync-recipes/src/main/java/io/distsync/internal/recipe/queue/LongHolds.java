@@ -3,7 +3,7 @@ package io.distsync.internal.recipe.queue;
 import io.distsync.backend.Subscription;
 import io.distsync.error.SyncException;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.concurrent.Timers;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.recipe.Callbacks;
 import io.distsync.internal.recipe.RecipeRuntime;
 import java.time.Duration;

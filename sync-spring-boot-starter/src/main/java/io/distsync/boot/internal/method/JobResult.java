@@ -1,6 +1,6 @@
 package io.distsync.boot.internal.method;
 
-import io.distsync.internal.concurrent.ForeignWork;
+import io.distsync.internal.recipe.ForeignWork;
 import io.micrometer.observation.Observation;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.restore;
 
-import io.distsync.boot.autoconfigure.SyncRestoreProperties;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;

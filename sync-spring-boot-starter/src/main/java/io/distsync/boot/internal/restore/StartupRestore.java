@@ -9,7 +9,6 @@ import io.distsync.backup.RestoreOutcome;
 import io.distsync.backup.RestoreState;
 import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
-import io.distsync.boot.autoconfigure.SyncRestoreProperties;
 import io.distsync.error.SyncException;
 import io.distsync.internal.deployment.Disagreements;
 import io.distsync.internal.log.LogEvent;

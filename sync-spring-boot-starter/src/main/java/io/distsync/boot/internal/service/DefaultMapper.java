@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.service;
 
-import io.distsync.internal.codec.KotlinNames;
 import io.distsync.internal.log.LogEvent;
 import java.util.ArrayList;
 import java.util.List;

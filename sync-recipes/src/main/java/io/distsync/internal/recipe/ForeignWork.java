@@ -1,4 +1,4 @@
-package io.distsync.internal.concurrent;
+package io.distsync.internal.recipe;
 
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

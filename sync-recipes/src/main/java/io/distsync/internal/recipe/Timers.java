@@ -1,5 +1,6 @@
-package io.distsync.internal.concurrent;
+package io.distsync.internal.recipe;
 
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.HashSet;

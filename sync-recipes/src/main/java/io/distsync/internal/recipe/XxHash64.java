@@ -1,4 +1,4 @@
-package io.distsync.internal.text;
+package io.distsync.internal.recipe;
 
 /** XXH64 of a string's UTF-16 code units, in little-endian byte order. */
 public final class XxHash64 {

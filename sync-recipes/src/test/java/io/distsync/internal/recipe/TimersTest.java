@@ -1,5 +1,7 @@
-package io.distsync.internal.concurrent;
+package io.distsync.internal.recipe;
 
+import io.distsync.internal.concurrent.Mailbox;
+import io.distsync.internal.recipe.Timers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.time.Scheduler;

@@ -1,4 +1,4 @@
-package io.distsync.internal.codec;
+package io.distsync.boot.internal.service;
 
 import java.util.List;
 import java.util.Set;
@@ -24,14 +24,14 @@ import tools.jackson.databind.module.SimpleModule;
  * Lets a mapper with Kotlin's module share values with releases that have used none. They name a property after its getter, such as
  * {@code open} for {@code isOpen}. The mapper reads both names, and writes the getter's if those releases read no other.
  */
-public final class KotlinNames extends NopAnnotationIntrospector {
+final class KotlinNames extends NopAnnotationIntrospector {
 
     private static final long serialVersionUID = 1L;
 
     private KotlinNames() {}
 
     /** Returns the module that accompanies Kotlin's. */
-    public static JacksonModule module() {
+    static JacksonModule module() {
         return new SimpleModule("distsync-kotlin-names") {
             private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-package io.distsync.internal.codec;
+package io.distsync.admin;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -9,7 +9,7 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
 
 /** Checks JSON that a person has written. */
-public final class JsonSyntax {
+final class JsonSyntax {
 
     private static final JsonFactory STRICT = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -22,7 +22,7 @@ public final class JsonSyntax {
      *
      * @throws IllegalArgumentException otherwise. The message has the location of the fault, but no content
      */
-    public static void check(byte[] bytes) {
+    static void check(byte[] bytes) {
         try (JsonParser parser = STRICT.createParser(ObjectReadContext.empty(), bytes)) {
             JsonToken first = parser.nextToken();
             parser.skipChildren();

@@ -1,4 +1,4 @@
-package io.distsync.internal.text;
+package io.distsync.internal.recipe;
 
 import java.util.Objects;
 import java.util.stream.Stream;
