@@ -215,7 +215,7 @@ public final class SyncLocks implements AutoCloseable {
         return new LockNotAcquiredException(queues.busyMessage(name, wait)
                 + KeptLocks.describeReleased()
                         .map(kept -> ", while the caller's transaction keeps " + kept
-                                + " until it ends. Acquire locks in the same order everywhere, or pass LockOptions.releasedAtOnce()"
+                                + " until it ends. Acquire locks in the same order everywhere, or pass LockOptions.defaults().releasedAtOnce()"
                                 + " for a lock that protects no rows")
                         .orElse(""));
     }

@@ -87,7 +87,7 @@ import java.lang.annotation.Target;
  * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
  * to start or stop a listener manually. A start waits for the stored state, at most for {@code sync.timeout}, so that the method
  * receives each later change. The application refuses traffic until the method has received the stored state or all existing entries,
- * unless the store is down or nothing makes progress for {@code sync.lifecycle.load-stall-timeout}. It does not wait for a method with {@link
+ * unless nothing makes progress, outside an outage, for {@code sync.lifecycle.load-stall-timeout}. It does not wait for a method with {@link
  * #laterOnly()}, {@link LeaderOnly} or {@link EachShard}.
  */
 @Documented

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The view of a cache for one annotation during one method call. It carries the token of a miss to the {@code put} that
- * follows. A {@code @CachePut} has its own view and never reads, so its {@code put} is a write.
+ * follows. A {@code @CachePut} has its own view and never reads, so its {@code put} is a write. A load without a token is
+ * dropped: for an asynchronous method, Spring may read only the first of its caches.
  */
 final class OperationCache extends SpringCache {
 
@@ -20,6 +21,7 @@ final class OperationCache extends SpringCache {
      * compete for the miss. */
 
     private final CachedCall call;
+    private final boolean puts;
     /** The transaction in which the call began. An asynchronous call may outlast it, and a put may suspend it. */
     private final DeferredWrites.@Nullable Handle origin;
 
@@ -32,6 +34,7 @@ final class OperationCache extends SpringCache {
     OperationCache(SpringCache shared, CachedCall call, boolean puts) {
         super(shared.cache, shared.transactions, shared.trusted);
         this.call = call;
+        this.puts = puts;
         origin = puts || call.isAsynchronous() ? transactions.join() : null;
         if (puts) {
             call.expectPut();
@@ -40,7 +43,6 @@ final class OperationCache extends SpringCache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
-        hasRead = true;
         call.releaseEnclosing(getName(), key);
         return super.get(key);
     }
@@ -93,7 +95,7 @@ final class OperationCache extends SpringCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        if (!hasRead) {
+        if (puts) {
             write(new CacheWrite.Put(key, fromSpring(value), null));
             return;
         }

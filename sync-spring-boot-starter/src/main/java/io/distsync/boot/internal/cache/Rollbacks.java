@@ -11,8 +11,8 @@ import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /**
- * Detects code that returns normally from a transaction that it has marked for rollback, or that the database has
- * aborted. Its result may describe rows that were never committed. Such a transaction begins and ends within the code, so
+ * Detects code that returns normally from a transaction that it has marked for rollback, that the database has
+ * aborted, or that allows dirty reads. Its result may describe rows that were never committed. Such a transaction begins and ends within the code, so
  * a cache cannot take part in it.
  */
 final class Rollbacks {
@@ -72,6 +72,13 @@ final class Rollbacks {
         static void addTo(Object bean) {
             if (bean instanceof ConfigurableTransactionManager manager) {
                 manager.addListener(new Listener());
+            }
+        }
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (ThreadCacheTransactions.allowsDirtyReads()) {
+                COUNT.set(COUNT.get() + 1);
             }
         }
 

@@ -1,5 +1,7 @@
 package io.distsync.boot.internal.cache;
 
+import org.springframework.transaction.TransactionDefinition;
+import java.util.Objects;
 import io.distsync.cache.SyncCache;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,13 +27,23 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
     @Override
     public boolean seesUncommittedData() {
-        return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+        return isActive() && (!TransactionSynchronizationManager.isCurrentTransactionReadOnly() || allowsDirtyReads());
+    }
+
+    static boolean allowsDirtyReads() {
+        return Objects.equals(
+                TransactionSynchronizationManager.getCurrentTransactionIsolationLevel(),
+                TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
     }
 
     @Override
     public boolean defer(CacheWrite write) {
         if (!(write instanceof CacheWrite.Fill ? seesUncommittedData() : isActive())) {
             return false;
+        }
+        if (write instanceof CacheWrite.Fill && allowsDirtyReads()) {
+            write.discard(); // The commit of this transaction does not confirm the rows of another one.
+            return true;
         }
         DeferredWrites writes = bound();
         writes.add(write);

@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.cache;
 
+import reactor.core.publisher.Mono;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -192,6 +193,51 @@ abstract class CacheTransactionConformance extends CachingNodes {
         });
 
         assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("N13: a load that may see the uncommitted rows of others is not cached")
+    void dirtyReadIsNotCached(Form form) {
+        for (boolean readOnly : List.of(true, false)) {
+            TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
+            dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
+            dirty.setReadOnly(readOnly);
+
+            dirty.executeWithoutResult(status -> assertThat(form.read(prices(0), key, () -> NEW)).isEqualTo(NEW));
+
+            assertThat(cache(0).get(key)).isNull();
+        }
+        assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "SYNC"})
+    @DisplayName("N13: a dirty read is not cached if its transaction ends inside the cached method")
+    void enclosedDirtyReadIsNotCached(Form form) {
+        TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
+        dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
+
+        assertThat(form.read(prices(0), key, () -> dirty.execute(status -> NEW))).isEqualTo(NEW);
+
+        assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
+    }
+
+    @Test
+    @DisplayName("N12: a load does not undo an eviction in a cache that Spring has not read")
+    void loadDoesNotUndoAnEvictionInItsSecondCache() {
+        Mono<Price> overtaken = prices(0).monoOfTwoCaches(key, () -> {
+            Price loaded = select();
+            outside(() -> {
+                update(NEW);
+                prices(1).evict(key);
+                return NEW;
+            });
+            return loaded;
+        });
+
+        assertThat(overtaken.block()).isEqualTo(OLD);
+        assertThat(read(prices(0))).isEqualTo(NEW);
     }
 
     @ParameterizedTest

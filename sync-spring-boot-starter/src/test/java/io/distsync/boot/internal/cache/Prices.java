@@ -81,6 +81,11 @@ class Prices {
         return thread(key);
     }
 
+    @Cacheable(cacheNames = {SETTLING, STRICT}, key = "#key")
+    public Mono<Price> monoOfTwoCaches(Object key, Supplier<Price> body) {
+        return Mono.fromSupplier(body);
+    }
+
     @CachePut(cacheNames = STRICT, key = "#key")
     public Price put(Object key, Price price) {
         return price;
