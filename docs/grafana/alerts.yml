@@ -104,7 +104,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has been unable to reach Kafka for {{ $value | humanizeDuration }}"
-          runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
+          runbook: docs/operations/redis.md#changes-are-not-broadcast
       - alert: SyncBroadcastPending
         expr: max by (application) (sync_broadcast_pending_commits) > 1000
         for: 5m
@@ -112,14 +112,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} commits are waiting in the outbox, which drops commits when it is full"
-          runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
+          runbook: docs/operations/redis.md#changes-are-not-broadcast
       - alert: SyncBroadcastLost
         expr: sum by (application) (increase(sync_broadcast_lost_commits_total[15m])) > 0
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} commits were dropped from the outbox, so consumers of Kafka miss them"
-          runbook: docs/operations/runbook-stores.md#changes-are-not-broadcast
+          runbook: docs/operations/redis.md#changes-are-not-broadcast
       - alert: SyncPostgresSnapshotOld
         expr: max by (application) (sync_jdbc_snapshot_age) > 100000
         for: 10m
@@ -127,7 +127,7 @@ groups:
           severity: warning
         annotations:
           summary: "A long transaction slows down the commits of {{ $labels.application }}"
-          runbook: docs/operations/runbook-stores.md#postgresql-keeps-an-old-snapshot
+          runbook: docs/operations/postgresql.md#postgresql-keeps-an-old-snapshot
       - alert: SyncPostgresConnectionsLow
         expr: min by (application) (sync_jdbc_free_connections) < 3
         for: 5m
@@ -135,7 +135,7 @@ groups:
           severity: warning
         annotations:
           summary: "PostgreSQL has no room for another node of {{ $labels.application }}"
-          runbook: docs/operations/runbook-stores.md#postgresql-has-too-many-connections
+          runbook: docs/operations/postgresql.md#postgresql-has-too-many-connections
       - alert: SyncLocksLost
         expr: >-
           sum by (application) (increase(sync_locks_lost_total{reason!="maximum_hold"}[15m]))
@@ -288,7 +288,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} reaches no majority"
-          runbook: docs/operations/runbook-stores.md#a-raft-member-has-no-majority
+          runbook: docs/operations/raft.md#a-raft-member-has-no-majority
       - alert: SyncRaftMemberBehind
         expr: max by (application) (sync_raft_lag) > 100
         for: 10m
@@ -296,7 +296,7 @@ groups:
           severity: warning
         annotations:
           summary: "A Raft member of {{ $labels.application }} is down or lags"
-          runbook: docs/operations/runbook-stores.md#a-raft-member-is-down
+          runbook: docs/operations/raft.md#a-raft-member-is-down
       - alert: SyncRaftStateLarge
         expr: max by (application) (sync_raft_state_size_bytes / sync_raft_state_quota_bytes) > 0.8
         for: 5m
@@ -304,7 +304,7 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft state of {{ $labels.application }} is near its quota"
-          runbook: docs/operations/runbook-stores.md#the-raft-state-is-near-its-quota
+          runbook: docs/operations/raft.md#the-raft-state-is-near-its-quota
       - alert: SyncRaftElections
         expr: max by (application) (changes(sync_raft_term[15m])) > 5
         for: 1m
@@ -312,4 +312,4 @@ groups:
           severity: warning
         annotations:
           summary: "The Raft leader of {{ $labels.application }} changes often"
-          runbook: docs/operations/runbook-stores.md#raft-elections-are-frequent
+          runbook: docs/operations/raft.md#raft-elections-are-frequent

@@ -4,17 +4,18 @@ import io.distsync.testsupport.docs.Repository;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The line with the label "Symptom" that begins a section of the runbook. */
 record Symptom(String page, String heading, String text) {
 
     private static final String FOLDER = "docs/operations/";
+    private static final List<String> PAGES =
+            List.of("runbook.md", "runbook-recovery.md", "postgresql.md", "redis.md", "raft.md", "runbook-recipes.md");
     private static final Pattern SECTION =
-            Pattern.compile("^## (.+)\\R+\\*\\*Symptom:\\*\\* (.+?)\\.?$", Pattern.MULTILINE);
+            Pattern.compile("^#{2,3} (.+)\\R+\\*\\*Symptom:\\*\\* (.+?)\\.?$", Pattern.MULTILINE);
 
     static List<Symptom> all() {
-        return Stream.of("runbook.md", "runbook-recovery.md", "runbook-stores.md", "runbook-recipes.md")
+        return PAGES.stream()
                 .flatMap(page -> SECTION.matcher(Repository.read(FOLDER + page))
                         .results()
                         .map(found -> new Symptom(page, found.group(1), found.group(2))))

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.jdbc.JdbcSyncBackend;
-import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.sql.Connection;
@@ -108,8 +107,8 @@ class PostgresRunbookTest {
     }
 
     private static List<String> statements() {
-        return Procedure.GENERAL_PAGES.stream()
-                .map(page -> Repository.read(page).replace("```bash", "```"))
+        return Procedure.otherSections()
+                .map(section -> section.replace("```bash", "```"))
                 .flatMap(text -> Procedure.commandsIn(text).stream())
                 .toList();
     }

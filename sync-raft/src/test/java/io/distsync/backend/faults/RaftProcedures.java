@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The steps of the procedures in {@code docs/operations/raft-procedures.md}. The method of each row starts its own cluster. */
+/** The steps of the procedures in {@code docs/operations/raft.md}. The method of each row starts its own cluster. */
 final class RaftProcedures {
 
     /** Enough values for a snapshot of several chunks. */

@@ -17,12 +17,11 @@ record Procedure(String title, List<String> commands) {
     static final List<String> GENERAL_PAGES = List.of(
             "docs/operations/runbook.md",
             "docs/operations/runbook-recipes.md",
-            "docs/operations/runbook-stores.md",
-            "docs/operations/redis-procedures.md",
+            "docs/operations/redis.md",
             "docs/operations/upgrading.md",
             "docs/operations/backup.md",
-            "docs/operations/raft-procedures.md");
-    static final List<String> POSTGRES_PAGES = List.of("docs/operations/postgresql-procedures.md");
+            "docs/operations/raft.md");
+    static final List<String> POSTGRES_PAGES = List.of("docs/operations/postgresql.md");
 
     private static final Pattern BEFORE_HEADING = Pattern.compile("^(?=#{2,} )", Pattern.MULTILINE);
     private static final Pattern FIRST_STEP = Pattern.compile("^ *1\\. ", Pattern.MULTILINE);
@@ -30,7 +29,7 @@ record Procedure(String title, List<String> commands) {
     private static final Pattern PROGRAM = Pattern.compile("(redis-cli|pg_dump|pg_restore|createdb) ");
 
     static List<Procedure> all() {
-        return on(Stream.concat(GENERAL_PAGES.stream(), POSTGRES_PAGES.stream()).toList());
+        return on(pages());
     }
 
     static List<Procedure> on(List<String> pages) {
@@ -51,12 +50,24 @@ record Procedure(String title, List<String> commands) {
                 .map(Procedure::of);
     }
 
+    /** Returns the sections of all pages that have no numbered steps, such as those of the symptoms. */
+    static Stream<String> otherSections() {
+        return pages().stream()
+                .map(Repository::read)
+                .flatMap(BEFORE_HEADING::splitAsStream)
+                .filter(section -> !FIRST_STEP.matcher(section).find());
+    }
+
     /** Returns the commands in the code blocks of a text. */
     static List<String> commandsIn(String text) {
         return BLOCK.matcher(text)
                 .results()
                 .flatMap(block -> block.group(1).equals("sql") ? statements(block.group(2)) : lines(block.group(2)))
                 .toList();
+    }
+
+    private static List<String> pages() {
+        return Stream.concat(GENERAL_PAGES.stream(), POSTGRES_PAGES.stream()).toList();
     }
 
     private static Procedure of(String section) {

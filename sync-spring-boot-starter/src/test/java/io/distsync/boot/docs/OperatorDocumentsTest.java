@@ -35,7 +35,11 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 class OperatorDocumentsTest {
 
     static final List<String> RUNBOOK = List.of(
-            "docs/operations/runbook.md", "docs/operations/runbook-recipes.md", "docs/operations/runbook-stores.md");
+            "docs/operations/runbook.md",
+            "docs/operations/runbook-recipes.md",
+            "docs/operations/postgresql.md",
+            "docs/operations/redis.md",
+            "docs/operations/raft.md");
 
     private static final Pattern BLOCK = Pattern.compile("^```\\w*\\R(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\\n]+)`");
