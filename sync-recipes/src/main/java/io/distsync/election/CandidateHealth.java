@@ -1,8 +1,8 @@
 package io.distsync.election;
 
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
+import io.distsync.internal.recipe.Timers;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

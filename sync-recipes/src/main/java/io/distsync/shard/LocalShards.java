@@ -2,10 +2,10 @@ package io.distsync.shard;
 
 import io.distsync.internal.concurrent.Backoff;
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.shard.OwnershipRule.Ownership;
 import io.distsync.time.Scheduler;

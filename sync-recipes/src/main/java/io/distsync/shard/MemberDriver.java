@@ -1,10 +1,10 @@
 package io.distsync.shard;
 
 import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.recipe.CloseAwaiter;
 import io.distsync.internal.recipe.RecipeRuntime;
+import io.distsync.internal.recipe.Timers;
 import io.distsync.internal.recipe.lease.LeasedEntry;
 import io.distsync.lease.FencingToken;
 import io.distsync.lease.LossReason;

@@ -1,9 +1,8 @@
 package io.distsync.internal.recipe;
 
-import io.distsync.internal.concurrent.Mailbox;
-import io.distsync.internal.recipe.Timers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.internal.concurrent.Mailbox;
 import io.distsync.time.Scheduler;
 import io.distsync.time.VirtualTime;
 import java.time.Duration;

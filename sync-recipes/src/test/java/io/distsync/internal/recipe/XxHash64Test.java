@@ -1,6 +1,5 @@
 package io.distsync.internal.recipe;
 
-import io.distsync.internal.recipe.XxHash64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.DisplayName;

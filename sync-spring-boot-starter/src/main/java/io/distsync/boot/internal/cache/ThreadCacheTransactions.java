@@ -1,12 +1,12 @@
 package io.distsync.boot.internal.cache;
 
-import org.springframework.transaction.TransactionDefinition;
-import java.util.Objects;
 import io.distsync.cache.SyncCache;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 

@@ -1,7 +1,7 @@
 package io.distsync.boot.internal.restore;
 
-import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.version.Limits;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

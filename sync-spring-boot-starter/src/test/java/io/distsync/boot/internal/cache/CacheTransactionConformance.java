@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.cache;
 
-import reactor.core.publisher.Mono;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,6 +36,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** The cases for caches in database transactions. Each case has its own row, which starts with the old price. */
 abstract class CacheTransactionConformance extends CachingNodes {
@@ -204,7 +204,8 @@ abstract class CacheTransactionConformance extends CachingNodes {
             dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
             dirty.setReadOnly(readOnly);
 
-            dirty.executeWithoutResult(status -> assertThat(form.read(prices(0), key, () -> NEW)).isEqualTo(NEW));
+            dirty.executeWithoutResult(
+                    status -> assertThat(form.read(prices(0), key, () -> NEW)).isEqualTo(NEW));
 
             assertThat(cache(0).get(key)).isNull();
         }
@@ -217,8 +218,10 @@ abstract class CacheTransactionConformance extends CachingNodes {
     void enclosedDirtyReadIsNotCached(Form form) {
         TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
         dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
+        Rollbacks.Listener.addTo(dirty.getTransactionManager());
 
-        assertThat(form.read(prices(0), key, () -> dirty.execute(status -> NEW))).isEqualTo(NEW);
+        assertThat(form.read(prices(0), key, () -> dirty.execute(status -> NEW)))
+                .isEqualTo(NEW);
 
         assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
     }

@@ -81,7 +81,9 @@ class Prices {
         return thread(key);
     }
 
-    @Cacheable(cacheNames = {SETTLING, STRICT}, key = "#key")
+    @Cacheable(
+            cacheNames = {SETTLING, STRICT},
+            key = "#key")
     public Mono<Price> monoOfTwoCaches(Object key, Supplier<Price> body) {
         return Mono.fromSupplier(body);
     }
