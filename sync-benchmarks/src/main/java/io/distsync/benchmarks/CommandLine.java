@@ -22,7 +22,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
                                           runs them, by default with 5 rounds of 1000 ms
                    maps [MODE...] [--entries N] [--rounds N]
                                           listens to large maps, by default of 1000000 entries in 3 rounds
-              PART         sizes, maps, delay, nodes, loopback, overload, keys, transfers, calls or libraries (default: all)
+              PART         sizes, maps, delay, nodes, loopback, overload, keys, calls or libraries (default: all)
               MODE         redis, kafka or postgres (default: all)
               --percent N  scales the duration of the page's comparisons (default: 100)
               --mode M     limits the part loopback to redis, kafka, postgresql, raft or local (default: all)

@@ -1,5 +1,7 @@
 package io.distsync.benchmarks.fleet;
 
+import java.util.function.BiConsumer;
+import java.time.Duration;
 import io.distsync.benchmarks.keys.SharedMap;
 import io.distsync.benchmarks.runner.Arrivals;
 import io.distsync.benchmarks.runner.Checks;
@@ -39,6 +41,19 @@ public final class MapWorkloads {
         return updates("keys", "Random keys", THREADS, ENTRIES);
     }
 
+    /** As {@link #randomKeys}, but each run of the update function waits 10 ms. */
+    static Workload<Supplier<SharedMap>> slowFunctions() {
+        Runnable work = () -> Checks.pause(Duration.ofMillis(10));
+        return new Workload<>("slow-functions", "Slow functions", Metric.RATE, (fleet, node) -> {
+            List<SharedMap> maps = fleet.each(node);
+            return Workload.rate(
+                    fleet,
+                    onRandomEntries(maps, ENTRIES, (map, key) -> map.increment(key, work)),
+                    THREADS,
+                    updates -> verify(maps.get(0), ENTRIES, updates));
+        });
+    }
+
     /** Updates of random entries out of 100,000 arrive at random times. */
     public static Workload<Supplier<SharedMap>> randomArrivals(int percentile) {
         return new Workload<>(
@@ -48,7 +63,7 @@ public final class MapWorkloads {
                 (fleet, node) -> {
                     List<SharedMap> maps = fleet.each(node);
                     return new RandomCalls(
-                            increments(maps, ENTRIES)
+                            onRandomEntries(maps, ENTRIES, SharedMap::increment)
                                     .map(fleet.meter()::observe)
                                     .toList(),
                             percentile,
@@ -117,17 +132,17 @@ public final class MapWorkloads {
         return new Workload<>(name, title, Metric.RATE, (fleet, node) -> {
             List<SharedMap> maps = fleet.each(node);
             return Workload.rate(
-                    fleet, increments(maps, entries), threads, updates -> verify(maps.get(0), entries, updates));
+                    fleet, onRandomEntries(maps, entries, SharedMap::increment), threads, updates -> verify(maps.get(0), entries, updates));
         });
     }
 
-    /** Fills the map, and returns for each node the increment of a random entry. */
-    private static Stream<Runnable> increments(List<SharedMap> maps, int entries) {
+    /** Fills the map, and returns for each node the update of a random entry. */
+    private static Stream<Runnable> onRandomEntries(List<SharedMap> maps, int entries, BiConsumer<SharedMap, String> update) {
         List<String> keys = fill(maps.get(0), entries);
         maps.forEach(SharedMap::preload);
         return maps.stream()
                 .map(map ->
-                        () -> map.increment(keys.get(ThreadLocalRandom.current().nextInt(entries))));
+                        () -> update.accept(map, keys.get(ThreadLocalRandom.current().nextInt(entries))));
     }
 
     /** Creates the entries, and returns their keys. */

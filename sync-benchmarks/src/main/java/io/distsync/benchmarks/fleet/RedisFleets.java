@@ -27,6 +27,15 @@ public final class RedisFleets {
     private static final Mode.Peer<Supplier<SharedMap>> REPLICATED =
             new Mode.Peer<>(ServiceMap.WITH_REPLICA, fleet -> ServiceMap.replicated(services(fleet)));
 
+    private static final Mode.Peer<Supplier<SharedMap>> COMPUTING =
+ new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing);
+
+    private static final Mode.Peer<Supplier<SharedMap>> REPLACING =
+ new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing);
+
+    private static final Mode.Peer<Supplier<SharedMap>> CACHED =
+ new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached);
+
     private RedisFleets() {}
 
     /** Returns the comparisons of Redis mode in the order of the table. */
@@ -35,7 +44,7 @@ public final class RedisFleets {
         List<Mode.Peer<Supplier<SharedMap>>> hashes = List.of(
                 REPLICATED, new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start), COMPARE_AND_SET);
         List<Mode.Peer<Supplier<SharedMap>>> watching =
-                List.of(REPLICATED, new Mode.Peer<>("`WATCH`", WatchedKeys::start));
+                List.of(REPLICATED, new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start));
         return List.of(
                 mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, scripts),
                 mode.compare(Workload.topics(), 1, ServiceStore::onRedis, scripts),
@@ -67,9 +76,7 @@ public final class RedisFleets {
         List<Mode.Peer<Supplier<SharedMap>>> peers = List.of(
                 REPLICATED,
                 new Mode.Peer<>("distsync, `functionsOnAnyThread`", fleet -> ServiceMap.onAnyThread(services(fleet))),
-                new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing),
-                new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing),
-                new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached),
+COMPUTING, REPLACING, CACHED,
                 new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start),
                 new Mode.Peer<>("Hazelcast, `IMap.compute`", HazelcastMap::computing),
                 COMPARE_AND_SET,
@@ -79,6 +86,7 @@ public final class RedisFleets {
                 mode.compare(MapWorkloads.singleThread(), 1, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.hotKey(), 3, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, peers),
+                mode.compare(MapWorkloads.slowFunctions(), 3, RedisFleets::maps, List.of(REPLICATED, COMPUTING, REPLACING, CACHED)),
                 mode.compare(MapWorkloads.listener(), 1, RedisFleets::maps, peers),
                 mode.compare(
                         MapWorkloads.putAll(),

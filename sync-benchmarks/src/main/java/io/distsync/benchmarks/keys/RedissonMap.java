@@ -32,8 +32,11 @@ public abstract class RedissonMap implements SharedMap {
     public static Supplier<SharedMap> computing(Fixture fixture) {
         return start(fixture, client -> new RedissonMap(client) {
             @Override
-            public void increment(String key) {
-                publish(stored.compute(key, (same, json) -> SharedMap.next(json)));
+            public void increment(String key, Runnable work) {
+                publish(stored.compute(key, (same, json) -> {
+work.run();
+return SharedMap.next(json);
+}));
             }
         });
     }
@@ -42,8 +45,8 @@ public abstract class RedissonMap implements SharedMap {
     public static Supplier<SharedMap> replacing(Fixture fixture) {
         return start(fixture, client -> new RedissonMap(client) {
             @Override
-            public void increment(String key) {
-                publish(replaceIn(stored, key));
+            public void increment(String key, Runnable work) {
+                publish(replaceIn(stored, key, work));
             }
         });
     }
@@ -61,8 +64,8 @@ public abstract class RedissonMap implements SharedMap {
             }
 
             @Override
-            public void increment(String key) {
-                replaceIn(cache, key);
+            public void increment(String key, Runnable work) {
+                replaceIn(cache, key, work);
             }
 
             @Override
@@ -84,8 +87,9 @@ public abstract class RedissonMap implements SharedMap {
     }
 
     /** Returns the new value. A retry reads from Redis, because a cache may stay stale. */
-    final String replaceIn(RMap<String, String> map, String key) {
+    final String replaceIn(RMap<String, String> map, String key, Runnable work) {
         for (String expected = map.get(key); ; expected = stored.get(key)) {
+            work.run();
             String next = SharedMap.next(expected);
             if (map.replace(key, expected, next)) {
                 return next;
@@ -95,6 +99,11 @@ public abstract class RedissonMap implements SharedMap {
 
     final void publish(String json) {
         var unused = changes.publishAsync(json);
+    }
+
+    @Override
+    public void increment(String key) {
+        increment(key, () -> {});
     }
 
     @Override

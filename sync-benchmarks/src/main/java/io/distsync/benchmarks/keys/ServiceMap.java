@@ -50,6 +50,14 @@ public record ServiceMap(SyncMap<AppState> map, boolean hasReplica) implements S
     }
 
     @Override
+    public void increment(String key, Runnable work) {
+        map.update(key, state -> {
+            work.run();
+            return state.incremented();
+        });
+    }
+
+    @Override
     public void transfer(String from, String to) {
         map.updateAll(List.of(from, to), entries -> entries.replaceAll((key, state) -> state.incremented()));
     }

@@ -24,6 +24,11 @@ public interface SharedMap {
     /** Increments the counter of an existing entry, and waits until the store has the new value. */
     void increment(String key);
 
+    /** As {@link #increment(String)}, but each run of the update function first does the work. */
+    default void increment(String key, Runnable work) {
+        throw new UnsupportedOperationException("This contender has no slow functions");
+    }
+
     /** Increments the counters of two existing entries atomically, as a transfer changes two accounts. */
     default void transfer(String from, String to) {
         throw new UnsupportedOperationException("This contender has no transfers");

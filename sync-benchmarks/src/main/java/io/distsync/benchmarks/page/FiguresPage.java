@@ -1,5 +1,6 @@
 package io.distsync.benchmarks.page;
 
+import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.map.MapFigures;
 import io.distsync.benchmarks.runner.Checks;
 import java.io.IOException;
@@ -36,7 +37,6 @@ public final class FiguresPage {
         LOOPBACK,
         OVERLOAD,
         KEYS,
-        TRANSFERS,
         CALLS,
         LIBRARIES;
 
@@ -100,12 +100,6 @@ public final class FiguresPage {
                         MapTable.HEADER,
                         fleets.randomArrivals().stream().flatMap(MapTable::rows));
             }
-            case TRANSFERS ->
-                fill(
-                        PERFORMANCE,
-                        "transfers",
-                        MapTable.HEADER,
-                        fleets.transfers().stream().flatMap(MapTable::rows));
             case CALLS ->
                 fill(
                         PERFORMANCE,
@@ -117,19 +111,19 @@ public final class FiguresPage {
     }
 
     private void writeLibraries() throws IOException {
+        List<Figures> transfers = fleets.transfers("redis");
+        Stream<Figures> bothStores = Stream.concat(transfers.stream(), fleets.transfers("postgres").stream());
         LibraryTable table = fleets.libraries();
+        Figures slowFunctions = fleets.slowFunctions();
         fill(PERFORMANCE, "libraries", LibraryTable.HEADER, table.medians());
         fill(PERFORMANCE, "speed-ups", LibraryTable.SPEED_UP_HEADER, table.speedUps());
-        fill(
-                Path.of("README.md"),
-                "libraries",
-                LibraryTable.HEADER,
-                table.summary("Best library", "Best hand-written Lua script"));
-        fill(
-                Path.of("README.zh-CN.md"),
-                "libraries",
-                LibraryTable.CHINESE_HEADER,
-                table.summary("最快的库", "最快的手写 Lua 脚本"));
+        fill(PERFORMANCE, "slow functions", MapTable.HEADER, MapTable.rows(slowFunctions));
+        fill(PERFORMANCE, "transfers", MapTable.HEADER, bothStores.flatMap(MapTable::rows));
+        List<Figures> summary = List.of(
+                table.singleThread(), table.hotKey(), table.randomKeys(), slowFunctions, transfers.get(1), table.listener());
+        for (ReadmeTable readme : ReadmeTable.LANGUAGES) {
+            fill(readme.file(), "libraries", readme.header(), readme.rows(summary));
+        }
     }
 
     private void writeMaps() throws IOException {

@@ -63,6 +63,11 @@ final class FleetRuns {
                 measure(find(LIBRARIES + "listener", 1, DELAY), brief));
     }
 
+    /** Follows {@link #libraries}, which gets the code compiled. */
+    Figures slowFunctions() {
+        return measure(find(LIBRARIES + "slow-functions", 3, DELAY), new Rounds(2, 5, turn));
+    }
+
     /** Each call first runs without a delay, to get its code compiled. */
     List<Figures> everydayCalls() {
         List<String> names = Benchmarks.fleets(OptionalInt.empty(), DELAY).stream()
@@ -94,15 +99,12 @@ final class FleetRuns {
                 .toList();
     }
 
-    List<Figures> transfers() {
-        List<Figures> rows = new ArrayList<>();
-        for (String store : List.of("redis", "postgres")) {
-            new Rounds(0, 15, turn).run(find(store + "-transfers", 3, Duration.ZERO));
-            for (String workload : List.of("-transfers-hot", "-transfers")) {
-                rows.add(measure(find(store + workload, 3, DELAY), new Rounds(5, 5, turn)));
-            }
-        }
-        return rows;
+    /** Returns the figures with one hot account, and with random accounts. */
+    List<Figures> transfers(String store) {
+        new Rounds(0, 15, turn).run(find(store + "-transfers", 3, Duration.ZERO));
+        return Stream.of("-transfers-hot", "-transfers")
+                .map(workload -> measure(find(store + workload, 3, DELAY), new Rounds(5, 5, turn)))
+                .toList();
     }
 
     List<FleetRow> singleNodes() {

@@ -17,10 +17,6 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
             | Contender | One thread | Hot key | Random keys | Listener |
             |---|---|---|---|---|""";
 
-    static final String CHINESE_HEADER = """
-            | 方案 | 单线程 | 热点 key | 随机 key | 监听延迟 |
-            |---|---|---|---|---|""";
-
     static final String SPEED_UP_HEADER = """
             | Contender | One thread | Hot key | Random keys | Listener | Random keys with a replica |
             |---|---|---|---|---|---|""";
@@ -42,27 +38,7 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
                         + MapTable.speedUp(randomKeys, MapTable.REPLICA, peer) + " |");
     }
 
-    /** Returns the rows of a README: distsync, the best library that runs the update in the application, and the best script. */
-    Stream<String> summary(String library, String script) {
-        return Stream.of(
-                row(nameOf(0), figures -> figures.median(0)),
-                row(library, figures -> best(figures, LibraryTable::isLibrary)),
-                row(script, figures -> best(figures, name -> name.startsWith("Lua"))));
-    }
-
-    private static boolean isLibrary(String name) {
-        return Stream.of("distsync", "Lua", "EntryProcessor").noneMatch(name::contains);
-    }
-
-    private String best(Figures figures, Predicate<String> names) {
-        return contendersFrom(MapTable.FIRST_PEER)
-                .filter(peer -> names.test(nameOf(peer)))
-                .max(Comparator.comparingDouble(peer -> speed(figures, peer)))
-                .map(figures::median)
-                .orElseThrow();
-    }
-
-    private static double speed(Figures figures, int contender) {
+    static double speed(Figures figures, int contender) {
         double median = Spread.of(figures.values().get(contender)).median();
         return figures.comparison().metric() == Metric.RATE ? median : 1 / median;
     }

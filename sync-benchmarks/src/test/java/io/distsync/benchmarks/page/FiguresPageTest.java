@@ -1,5 +1,6 @@
 package io.distsync.benchmarks.page;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -78,11 +79,10 @@ class FiguresPageTest {
 
     @Test
     void summaryHasTheBestLibraryOfEachWorkloadThatRunsInTheApplication() {
-        assertThat(libraries().summary("library", "script"))
-                .containsExactly(
-                        "| distsync | 2/s | 2/s | 2/s | 0.002 µs |",
-                        "| library | 4/s | 4/s | 4/s | 0.001 µs |",
-                        "| script | 8/s | 8/s | 8/s | 0.008 µs |");
+        ReadmeTable table = new ReadmeTable(Path.of("README.md"), "", List.of("rate", "time"));
+
+        assertThat(table.rows(List.of(libraries().hotKey(), libraries().listener())))
+                .containsExactly("| rate | 2/s | 4/s | 8/s |", "| time | 0.002 µs | 0.001 µs | 0.008 µs |");
     }
 
     @Test
