@@ -1,5 +1,7 @@
 package io.distsync.boot.stock.docs;
 
+import static org.assertj.core.api.Assertions.entry;
+import io.distsync.SyncMap;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +24,19 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 @ExtendWith(OutputCaptureExtension.class)
 @SlowTest
 class StockTest {
+
+    @Test
+    void moveChangesBothEntries() {
+        try (SyncService service = SyncService.local()) {
+            SyncMap<Stock.Item> items = service.map(Stock.Item.class);
+            Stock stock = new Stock(items);
+            stock.add("store/tea", 5);
+
+            stock.move("store/tea", "shelf/tea", 2);
+
+            assertThat(items.asMap()).containsOnly(entry("store/tea", new Stock.Item(3)), entry("shelf/tea", new Stock.Item(2)));
+        }
+    }
 
     @Test
     void nodesShareTheMapAndHearItsChanges(CapturedOutput output) {
