@@ -34,8 +34,23 @@ public final class InvalidSyncPropertyException extends SyncConfigurationExcepti
     public static void checkRange(String property, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new InvalidSyncPropertyException(
-                    property, Text.of(value), "must be from " + Text.of(min) + " to " + Text.of(max));
+                    property, format(value), "must be from " + format(min) + " to " + format(max));
         }
+    }
+
+    /** Formats a duration in property syntax, such as {@code 5s}. */
+    static String format(Duration value) {
+        long seconds = value.getSeconds();
+        if (value.getNano() != 0) {
+            return value.getNano() % 1_000_000 == 0 ? value.toMillis() + "ms" : value.toString();
+        }
+        if (seconds == 0 || seconds % 60 != 0) {
+            return seconds + "s";
+        }
+        if (seconds % 3_600 != 0) {
+            return value.toMinutes() + "m";
+        }
+        return value.toHoursPart() == 0 ? value.toDays() + "d" : value.toHours() + "h";
     }
 
     /** Returns the full name of the property. */

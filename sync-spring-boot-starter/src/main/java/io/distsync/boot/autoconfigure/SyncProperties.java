@@ -1,5 +1,6 @@
 package io.distsync.boot.autoconfigure;
 
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.format;
 import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
 
 import io.distsync.internal.recipe.lease.LeaseKeeper;
@@ -63,8 +64,8 @@ public record SyncProperties(
     /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
     public SyncProperties {
         requirePrefix(prefix);
-        requireRange("sync.timeout", timeout, Duration.ofMillis(1), Duration.ofDays(1));
-        requireRange("sync.heartbeat", heartbeat, Duration.ofMillis(10), Duration.ofMinutes(1));
+        checkRange("sync.timeout", timeout, Duration.ofMillis(1), Duration.ofDays(1));
+        checkRange("sync.heartbeat", heartbeat, Duration.ofMillis(10), Duration.ofMinutes(1));
         if (retention != null) {
             requireAtLeast("sync.retention", retention, Limits.MAX_MUTATIONS);
         }
@@ -85,7 +86,7 @@ public record SyncProperties(
                     format(kafka.brokerWait()),
                     "must be less than sync.timeout, which is " + format(timeout));
         }
-        requireRange("sync.shutdown-grace", shutdownGrace, Duration.ZERO, Duration.ofHours(1));
+        checkRange("sync.shutdown-grace", shutdownGrace, Duration.ZERO, Duration.ofHours(1));
     }
 
     /**
@@ -98,7 +99,7 @@ public record SyncProperties(
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Lease {
-            requireRange("sync.lease.sweep", sweep, Duration.ofMillis(1), Duration.ofHours(1));
+            checkRange("sync.lease.sweep", sweep, Duration.ofMillis(1), Duration.ofHours(1));
         }
     }
 
@@ -217,7 +218,7 @@ public record SyncProperties(
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Health {
-            requireRange("sync.health.down-after", downAfter, Duration.ZERO, Duration.ofDays(1));
+            checkRange("sync.health.down-after", downAfter, Duration.ZERO, Duration.ofDays(1));
         }
     }
 
@@ -268,8 +269,8 @@ public record SyncProperties(
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Redis {
             checkRange("sync.redis.replicas", replicas, 0, 100);
-            requireRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
-            requireRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
+            checkRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
+            checkRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
             if (sharded && !allowUndetectedFailovers) {
                 throw new InvalidSyncPropertyException(
                         "sync.redis.allow-undetected-failovers",
@@ -318,12 +319,12 @@ public record SyncProperties(
             checkRange("sync.kafka.partitions", partitions, 1, 10_000);
             checkRange("sync.kafka.replication-factor", replicationFactor, 0, Short.MAX_VALUE);
             if (retention != null) {
-                requireRange("sync.kafka.retention", retention, Duration.ofMillis(1), Duration.ofDays(36_500));
+                checkRange("sync.kafka.retention", retention, Duration.ofMillis(1), Duration.ofDays(36_500));
             }
             topics = Set.copyOf(topics);
             topics.forEach(Kafka::requireTopic);
-            requireRange("sync.kafka.broker-wait", brokerWait, Duration.ZERO, Duration.ofMinutes(5));
-            requireRange("sync.kafka.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
+            checkRange("sync.kafka.broker-wait", brokerWait, Duration.ZERO, Duration.ofMinutes(5));
+            checkRange("sync.kafka.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
             if (outboxLimit.toMegabytes() < 1 || outboxLimit.compareTo(DataSize.ofTerabytes(1)) > 0) {
                 throw new InvalidSyncPropertyException(
                         "sync.kafka.outbox-limit", outboxLimit, "must be from 1MB to 1TB");
@@ -365,7 +366,7 @@ public record SyncProperties(
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public CircuitBreaker {
             if (openAfter != null) {
-                requireRange("sync.circuit-breaker.open-after", openAfter, Duration.ZERO, Duration.ofDays(1));
+                checkRange("sync.circuit-breaker.open-after", openAfter, Duration.ZERO, Duration.ofDays(1));
             }
         }
     }
@@ -387,34 +388,12 @@ public record SyncProperties(
     }
 
     private static void requireLease(String property, Duration value) {
-        requireRange(property, value, LeaseKeeper.SHORTEST_LEASE, Limits.MAX_LEASE);
-    }
-
-    static void requireRange(String property, Duration value, Duration min, Duration max) {
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new InvalidSyncPropertyException(
-                    property, format(value), "must be from " + format(min) + " to " + format(max));
-        }
+        checkRange(property, value, LeaseKeeper.SHORTEST_LEASE, Limits.MAX_LEASE);
     }
 
     private static void requireAtLeast(String property, long value, long min) {
         if (value < min) {
             throw new InvalidSyncPropertyException(property, value, "must be at least " + min);
         }
-    }
-
-    /** Formats a duration in property syntax, such as {@code 5s}. */
-    private static String format(Duration value) {
-        long millis = value.toMillis();
-        if (millis == 0 || millis % 1_000 != 0) {
-            return value.isZero() ? "0s" : millis + "ms";
-        }
-        if (millis % Duration.ofDays(1).toMillis() == 0) {
-            return value.toDays() + "d";
-        }
-        if (millis % Duration.ofHours(1).toMillis() == 0) {
-            return value.toHours() + "h";
-        }
-        return millis % Duration.ofMinutes(1).toMillis() == 0 ? value.toMinutes() + "m" : value.toSeconds() + "s";
     }
 }

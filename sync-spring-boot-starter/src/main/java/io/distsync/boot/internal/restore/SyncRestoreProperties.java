@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.restore;
 
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
 import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.version.Limits;
@@ -42,9 +43,9 @@ public record SyncRestoreProperties(
             throw new InvalidSyncPropertyException(PREFIX + ".minimum-epoch", minimumEpoch, "must be from 0 to 2^52");
         }
         if (leaseWait != null) {
-            SyncProperties.requireRange(PREFIX + ".lease-wait", leaseWait, Duration.ZERO, Limits.MAX_LEASE);
+            checkRange(PREFIX + ".lease-wait", leaseWait, Duration.ZERO, Limits.MAX_LEASE);
         }
-        SyncProperties.requireRange(PREFIX + ".timeout", timeout, Duration.ofSeconds(1), Duration.ofDays(1));
+        checkRange(PREFIX + ".timeout", timeout, Duration.ofSeconds(1), Duration.ofDays(1));
     }
 
     private static @Nullable String path(String name, @Nullable String value) {
