@@ -3,7 +3,7 @@
 // Text from the state is always inserted with textContent, never as markup.
 
 import { followState } from './distsync/follow.js';
-import { $, create, integers, pill, problemOf, setText } from './panels/panel.js';
+import { $, create, integers, parse, pill, problemOf, setText } from './panels/panel.js';
 
 const MAX_ROWS = 60;
 const MAX_TRACKED_CHANGES = 3000;
@@ -22,14 +22,6 @@ const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 /** Converts a timestamp to fractional Unix milliseconds, so that the tabs of one browser can compare times. */
 const absolute = (timeStamp) => performance.timeOrigin + timeStamp;
 const now = () => absolute(performance.now());
-
-/** Parses JSON. Integers beyond 2^53 become BigInt if the browser exposes their source text. */
-function parse(text) {
-  return JSON.parse(text, (_, value, context) =>
-    typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value) && context?.source
-      ? BigInt(context.source)
-      : value);
-}
 
 /** Parses a whole number such as 1000, 1,000, 1 000 or 1,00,000. Returns null for any other text. */
 function parseWholeNumber(text) {

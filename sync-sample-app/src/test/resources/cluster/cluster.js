@@ -1,6 +1,6 @@
 // Shows each node as that node reports itself. The rows are the calls of the @SyncListener method in its ChangeLog.
 
-import { $, create, integers, pill, row, setText, statusLine } from './panel.js';
+import { $, create, integers, parse, pill, row, setText, statusLine } from './panel.js';
 
 const ROWS = 4;
 const EVENTS = 5;
@@ -208,13 +208,16 @@ function announce(node, subject, id, text) {
 
 // Polling
 
+/** Resolves to the JSON of a resource, or to null. The server limits the wait for a node. */
+const read = (path) => fetch(path).then(async (response) => (response.ok ? parse(await response.text()) : null)).catch(() => null);
+
 /** Reads a resource at intervals while the page is visible. Returns a function that reads it at once. */
 function poll(path, intervalMs, accept, isWanted = () => true) {
   let requested = 0;
   let shown = 0;
   async function refresh() {
     const number = ++requested;
-    const json = isWanted() ? await fetch(path).then((response) => (response.ok ? response.json() : null)).catch(() => null) : null;
+    const json = isWanted() ? await read(path) : null;
     if (number > shown) {
       shown = number;
       accept(json);

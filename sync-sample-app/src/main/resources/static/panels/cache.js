@@ -29,7 +29,8 @@ const mode = create('span', { id: 'cache-mode', className: 'pill' });
 panel.card.querySelector('.head').append(mode);
 
 const rows = new Map();
-const price = (product) => (product.priceCents / 100).toFixed(2);
+const prices = new Intl.NumberFormat('en', { minimumFractionDigits: 2 });
+const price = (product) => prices.format(`${product.priceCents}e-2`); // unlike a division, this is exact beyond 2^53
 
 const refresh = panel.poll('api/cache', (view) => {
   for (const name of view.products.filter((product) => !rows.has(product))) {

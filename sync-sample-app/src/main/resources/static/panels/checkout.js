@@ -45,7 +45,7 @@ const SHOP = `
     </table>
   </div>`;
 
-let available = 0;
+let available = 0n;
 
 const refresh = panel.poll('api/checkout', ({ ledger }) => {
   if (!ledger) {
@@ -66,15 +66,15 @@ function openShop() {
     place();
   });
   $('checkout-decline').addEventListener('click', () => place({ payment: 'DECLINED' }));
-  $('checkout-exceed').addEventListener('click', () => place({ quantity: available + 100 }));
+  $('checkout-exceed').addEventListener('click', () => place({ quantity: available + 100n }));
   $('checkout-deliver').addEventListener('click', () => change('deliveries', () => 'Delivered 10 bags.'));
 }
 
 function draw({ totals, rows, events, stock }) {
-  ({ available } = stock);
+  available = BigInt(stock.available);
   const eventCount = events.at(-1)?.number ?? 0;
-  const sold = stock.delivered - available;
-  const agree = totals.orders === eventCount && totals.quantity === sold;
+  const sold = BigInt(stock.delivered) - available;
+  const agree = totals.orders === eventCount && BigInt(totals.quantity) === sold;
   setText($('checkout-row-count'), integers.format(totals.orders));
   setText($('checkout-event-count'), integers.format(eventCount));
   setText($('checkout-stock'), integers.format(available));

@@ -8,6 +8,14 @@ export const $ = (id) => document.getElementById(id);
 export const create = (name, properties) => Object.assign(document.createElement(name), properties);
 export const integers = new Intl.NumberFormat('en');
 
+/** Parses JSON. Integers beyond 2^53 become BigInt if the browser exposes their source text. */
+export function parse(text) {
+  return JSON.parse(text, (_, value, context) =>
+    typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value) && context?.source
+      ? BigInt(context.source)
+      : value);
+}
+
 /** Adds a card to the page. The markup must be a constant. Returns the functions of the status line `<id>-message`. */
 export function addPanel({ id, title, markup, wide = false }) {
   const card = document.createElement('section');
@@ -76,7 +84,7 @@ async function request(method, path, body) {
       headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
-    return { ok: response.ok, json: JSON.parse(await response.text() || '{}') };
+    return { ok: response.ok, json: parse(await response.text() || '{}') };
   } catch {
     return { ok: false, json: { detail: method === 'GET' ? 'No response from the node.' : NO_RESPONSE } };
   }
