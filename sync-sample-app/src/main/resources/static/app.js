@@ -3,7 +3,7 @@
 // Text from the state is always inserted with textContent, never as markup.
 
 import { followState } from './distsync/follow.js';
-import { $, create, integers, parse, pill, problemOf, setText } from './panels/panel.js';
+import { $, create, integers, parse, pill, problemOf, request, setText } from './panels/panel.js';
 
 const MAX_ROWS = 60;
 const MAX_TRACKED_CHANGES = 3000;
@@ -13,7 +13,6 @@ const MIN_BARS = 60;
 const NODES_POLL_MS = 500;
 const HOLD_SECONDS = 10;
 const CLICK_MATCH_MS = 1_500;
-const REQUEST_TIMEOUT_MS = 15_000;
 const PAUSE_AFTER_MS = 30_000; // a tab that was just hidden still measures the clicks in another
 const LONG_MAX = 2n ** 63n - 1n;
 
@@ -585,12 +584,8 @@ function updateSource(members) {
 
 /** Resolves to the JSON of a resource, or to null. The event stream reports connection problems. */
 async function read(path) {
-  try {
-    const response = await fetch(path, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
-    return response.ok ? parse(await response.text()) : null;
-  } catch {
-    return null;
-  }
+  const { ok, json } = await request('GET', path);
+  return ok ? json : null;
 }
 
 async function identifyNode() {
@@ -627,45 +622,25 @@ async function fillFromHistory() {
 
 // -------------------------------------------------------------------------------------------------------- clicks
 
-/** Sends a request and resolves to the response and its JSON body. Without a response, replies and resolves to null. */
-async function request(line, method, path, body) {
-  reply(line, '', 'busy');
-  try {
-    const response = await fetch(path, {
-      method,
-      body,
-      headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-    });
-    return { response, json: parse(await response.text()) };
-  } catch {
-    reply(line, 'No response from the node: the change may or may not have been applied.', 'bad');
-    return null;
-  }
-}
-
 /** Sends a change and resolves to the result. On failure, replies (followed by `next`) and resolves to null. */
 async function sendChange(line, method, path, { body, next } = {}) {
-  const result = await request(line, method, path, body);
-  if (!result) {
-    return null;
-  }
-  const { response, json } = result;
-  if (!response.ok) {
+  reply(line, '', 'busy');
+  const result = await request(method, path, body);
+  const { ok, headers, json } = result;
+  if (!ok) {
     if ((json.errors ?? []).map(({ field, message }) => setFieldError(field, message)).some(Boolean)) {
       askForCorrection();
     } else {
-      const partial = json.applied > 0 ? `Only ${json.applied} of ${json.requested} increments were confirmed. ` : '';
-      reply(line, partial + problemOf(json), 'bad', next);
+      reply(line, problemOf(result), 'bad', next);
     }
     return null;
   }
-  const onNode = /dur=([\d.]+)/.exec(response.headers.get('Server-Timing') ?? '');
+  const onNode = /dur=([\d.]+)/.exec(headers.get('Server-Timing') ?? '');
   return { json, onNodeMs: onNode ? Number(onNode[1]) : null };
 }
 
 function askForCorrection() {
-  reply('put-message', 'Not sent: please correct the marked field.', 'bad',
+  reply('put-message', 'Not applied: Please correct the marked field.', 'bad',
     () => document.querySelector('[aria-invalid=true]') ? null : 'The field is corrected.');
 }
 
@@ -771,12 +746,12 @@ onClickOnce('fence', async () => {
     return;
   }
   showStep(steps[1], next.json.token, 'accepted', 'good');
-  const late = await request(line, 'POST', `api/guarded/write?token=${token}`);
-  if (late?.response.status === 409) {
+  const late = await request('POST', `api/guarded/write?token=${token}`);
+  if (late.status === 409) {
     showStep(steps[2], token, 'rejected', 'bad');
     reply(line, 'The write with the old token changed nothing.', 'good');
-  } else if (late) {
-    reply(line, late.response.ok ? 'The write with the old token was accepted.' : problemOf(late.json), 'bad');
+  } else {
+    reply(line, late.ok ? 'The write with the old token was accepted.' : problemOf(late), 'bad');
   }
 });
 

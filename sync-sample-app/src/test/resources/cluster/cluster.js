@@ -1,13 +1,14 @@
 // Shows each node as that node reports itself. The rows are the calls of the @SyncListener method in its ChangeLog.
 
-import { $, create, integers, parse, pill, row, setText, statusLine } from './panel.js';
+import { $, create, integers, parse, pill, problemOf, request, row, setText, statusLine } from './panel.js';
 
+const BURST = 100;
 const ROWS = 4;
 const EVENTS = 5;
 const LEVELS = { running: 'good', stopped: 'idle', killed: 'bad', failed: 'bad', unknown: 'idle' };
 const ENDINGS = { STOPPED: 'has stopped', KILLED: 'was killed', FAILED: 'has failed' };
 
-const { say, send } = statusLine('message');
+const { say } = statusLine('message');
 const nodes = ['a', 'b', 'c'].map(addNode);
 
 /** The node and the time of each update that this page has sent, by keyOf. */
@@ -48,9 +49,18 @@ function onClick(button, action) {
   });
 }
 
+/** Posts an action to a node. The result has a problem if the action has failed. */
+async function post(node, action) {
+  say('', 'busy');
+  const result = await request('POST', `nodes/${node.name}/${action}`);
+  return { json: result.json, problem: result.ok ? null : problemOf(result, node.name) };
+}
+
 async function increment(node) {
-  const state = await send('POST', `nodes/${node.name}/increment`);
-  if (state) {
+  const { json: state, problem } = await post(node, 'increment');
+  if (problem) {
+    say(problem, 'bad');
+  } else {
     updates.set(keyOf(node, state.epoch, state.version), { source: node, sentAt: state.sentAt });
     say(`Node ${node.name} raised the counter to ${integers.format(state.value.counter)}.`, 'good');
   }
@@ -58,21 +68,24 @@ async function increment(node) {
 
 async function burst() {
   const results = await Promise.all(nodes.filter(isRunning).map(async (node) => {
-    const result = await send('POST', `nodes/${node.name}/burst`);
-    for (const revision of result?.revisions ?? []) {
-      updates.set(keyOf(node, result.state.epoch, revision), { source: node, sentAt: result.sentAt, inBurst: true });
+    const { json, problem } = await post(node, 'burst');
+    for (const revision of json.revisions ?? []) {
+      updates.set(keyOf(node, json.state.epoch, revision), { source: node, sentAt: json.sentAt, inBurst: true });
     }
-    return result;
+    return { confirmed: json.increments ?? json.applied ?? 0, problem };
   }));
-  if (results.every(Boolean)) {
-    say(`The nodes applied ${results.reduce((sum, result) => sum + result.increments, 0)} concurrent updates.`, 'good');
+  const confirmed = results.reduce((sum, result) => sum + result.confirmed, 0);
+  const problems = results.flatMap((result) => result.problem ?? []);
+  if (problems.length > 0) {
+    say([`The nodes confirmed ${confirmed} of ${BURST * results.length} updates.`, ...problems].join('\n'), 'bad');
+  } else {
+    say(`The nodes applied ${confirmed} concurrent updates.`, 'good');
   }
 }
 
 async function control(node, action) {
-  if (await send('POST', `nodes/${node.name}/${action}`)) {
-    say('');
-  }
+  const { problem } = await post(node, action);
+  say(problem ?? '', problem ? 'bad' : 'idle');
 }
 
 // Drawing

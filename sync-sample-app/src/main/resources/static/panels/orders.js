@@ -1,4 +1,4 @@
-import { $, addPanel, integers, pill, row, setText, statusLine } from './panel.js';
+import { $, addPanel, integers, pill, request, row, setText, statusLine } from './panel.js';
 
 const ITEMS = ['coffee', 'tea'];
 const LEVELS = { RUNNING: 'good', FAILED: 'bad' };
@@ -47,9 +47,11 @@ async function sendCommand(id, command, parameters = {}) {
     return;
   }
   latestOrder = id;
-  const events = await panel.send('GET', `api/orders/${id}/events`);
-  if (events) {
-    panel.say(`Events of ${order.item} order ${id}: ${events.join(', ')}.`, 'good');
+  const events = await request('GET', `api/orders/${id}/events`);
+  if (events.ok) {
+    panel.say(`Events of ${order.item} order ${id}: ${events.json.join(', ')}.`, 'good');
+  } else {
+    panel.say(`The ${order.item} order ${id} is ${order.status.toLowerCase()}. Its events cannot be read now.`, 'warn');
   }
   refresh();
 }

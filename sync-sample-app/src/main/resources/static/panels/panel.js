@@ -2,7 +2,7 @@
 // Text from a node or a user is always inserted with textContent, never as markup.
 
 const REQUEST_TIMEOUT_MS = 15_000;
-const NO_RESPONSE = 'No response from the node: the change may or may not have been applied.';
+const OUTCOMES = { 'not-applied': 'Not applied', 'partly-applied': 'Partly applied', unknown: 'Outcome unknown' };
 
 export const $ = (id) => document.getElementById(id);
 export const create = (name, properties) => Object.assign(document.createElement(name), properties);
@@ -64,30 +64,37 @@ export function statusLine(id) {
   /** Sends a request and resolves to the JSON response. On failure, shows the reason and resolves to null. */
   async function send(method, path, body) {
     say('', 'busy'); // screen readers announce a repeated reply only if the line was empty in between
-    const { ok, json } = await request(method, path, body);
-    if (!ok) {
-      say(problemOf(json), 'bad');
+    const result = await request(method, path, body);
+    if (!result.ok) {
+      say(problemOf(result), 'bad');
     }
-    return ok ? json : null;
+    return result.ok ? result.json : null;
   }
 
   return { say, send };
 }
 
-export const problemOf = (json) => json.detail ?? json.title ?? 'The node rejected the request.';
-
-async function request(method, path, body) {
+/** Sends a request whose body is an object or JSON text. Never rejects: without a response, the result has no status. */
+export async function request(method, path, body) {
   try {
     const response = await fetch(path, {
       method,
-      body: JSON.stringify(body),
+      body: typeof body === 'string' ? body : JSON.stringify(body),
       headers: body === undefined ? {} : { 'Content-Type': 'application/json' },
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     });
-    return { ok: response.ok, json: parse(await response.text() || '{}') };
+    const { ok, status, headers } = response;
+    return { method, ok, status, headers, json: parse(await response.text() || '{}') };
   } catch {
-    return { ok: false, json: { detail: method === 'GET' ? 'No response from the node.' : NO_RESPONSE } };
+    return { method, ok: false, json: { detail: 'The node did not respond.' } };
   }
+}
+
+/** Describes a failed request. For a change, the text begins with the outcome, followed by the name of the node if it is given. */
+export function problemOf({ method, status, json }, node) {
+  const reason = json.detail ?? json.title ?? `The response has the status ${status}.`;
+  const outcome = json.outcome ?? (status >= 400 && status < 500 ? 'not-applied' : 'unknown');
+  return method === 'GET' ? reason : `${OUTCOMES[outcome]}${node ? ` on node ${node}` : ''}: ${reason}`;
 }
 
 /** Sets the text only if it differs, because screen readers announce every write to a live region. */

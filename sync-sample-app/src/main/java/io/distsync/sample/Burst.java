@@ -151,22 +151,22 @@ final class Burst implements DisposableBean {
         }
 
         private void awaitAll(List<Future<?>> running) {
-            RuntimeException failure = null;
+            List<RuntimeException> failures = new ArrayList<>();
             for (Future<?> worker : running) {
                 try {
                     worker.get();
                 } catch (ExecutionException e) {
-                    failure = e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+                    failures.add(e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new IllegalStateException("interrupted while waiting for a burst", e);
                 }
             }
-            if (failure != null) {
+            if (!failures.isEmpty()) {
                 int applied = (int) Arrays.stream(revisions)
                         .filter(revision -> revision > 0)
                         .count();
-                throw new BurstFailedException(applied, increments, failure);
+                throw new BurstFailedException(applied, increments, failures);
             }
         }
     }

@@ -29,7 +29,8 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
  * Translates exceptions to problem details (RFC 9457). For a failed change, the {@code outcome} property is {@code
- * not-applied} or {@code unknown}, so the client knows whether a retry is safe.
+ * not-applied}, {@code unknown} or, for a burst, {@code partly-applied}, so the client knows whether a retry is safe. A
+ * client error (4xx) without that property was not applied.
  */
 @RestControllerAdvice
 final class ProblemHandler extends ResponseEntityExceptionHandler {
@@ -69,7 +70,8 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
             return null;
         }
         logger.error("Request failed: " + request.getDescription(false), e);
-        return respond(e, problem(HttpStatus.INTERNAL_SERVER_ERROR, "The request failed on this node."), request);
+        ProblemDetail problem = problem(HttpStatus.INTERNAL_SERVER_ERROR, "The request failed on this node.");
+        return respond(e, with(problem, "outcome", "unknown"), request);
     }
 
     /** Reports the field at which parsing of the body failed. */
@@ -127,7 +129,10 @@ final class ProblemHandler extends ResponseEntityExceptionHandler {
             return problem(busy.status(), messageOf(e));
         }
         if (e instanceof BurstFailedException failed && e.getCause() instanceof RuntimeException cause) {
-            return with(with(problemOf(cause), "applied", failed.applied()), "requested", failed.requested());
+            ProblemDetail problem = problemOf(cause);
+            problem.setDetail(messageOf(failed) + " One increment failed with: " + messageOf(cause));
+            problem.setProperty("outcome", failed.outcome());
+            return with(with(problem, "applied", failed.applied()), "requested", failed.requested());
         }
         if (e instanceof OutcomeUnknownException) {
             return with(

@@ -4,6 +4,9 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -134,17 +137,19 @@ final class ClusterPage {
         return Reply.json(200, view);
     }
 
+    /** The page shows a client error as not applied, and a server error without an outcome as unknown. */
     private static Reply update(Node node, String path) {
-        if (node.probe() != Node.Status.RUNNING) {
-            return Reply.problem(409, "Node " + node.name() + " is not running. The update was not applied.");
+        try {
+            long sentAt = System.currentTimeMillis();
+            HttpResponse<String> response = node.post(path);
+            return Reply.json(
+                    response.statusCode(),
+                    JSON.readValue(response.body(), ObjectNode.class).put("sentAt", sentAt));
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            return Reply.problem(409, "The node accepts no requests.");
+        } catch (IOException e) {
+            return Reply.problem(502, "The node did not respond.");
         }
-        long sentAt = System.currentTimeMillis();
-        return node.post(path)
-                .map(response -> Reply.json(
-                        response.statusCode(),
-                        JSON.readValue(response.body(), ObjectNode.class).put("sentAt", sentAt)))
-                .orElseGet(() -> Reply.problem(
-                        502, "Node " + node.name() + " did not respond. The update may or may not have been applied."));
     }
 
     private Reply control(Control control) throws IOException {

@@ -2,6 +2,7 @@ package io.distsync.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.sample.Api;
 import io.distsync.sample.Browser;
 import io.distsync.testsupport.net.RawHttp;
 import io.distsync.testsupport.tier.FullBuildTest;
@@ -39,9 +40,18 @@ class ClusterTest {
 
             try (Browser browser = Browser.open()) {
                 Visitor visitor = new Visitor(browser, port, "redis");
-                assertUpdatesArriveAndOthersTakeOver(visitor, "power", "stopped");
+                String stopped = assertUpdatesArriveAndOthersTakeOver(visitor, "power", "stopped");
+                List<String> running =
+                        NODES.stream().filter(node -> !node.equals(stopped)).toList();
+                assertLargeNumberIsExact(visitor, running);
                 visitor.assertFitsAPhone();
                 assertThat(browser.consoleWarnings()).isEmpty();
+                assertFailedBurstIsCounted(browser, visitor, running);
+                assertThat(exchange(
+                                port,
+                                "POST /nodes/" + stopped + "/increment",
+                                "Host: 127.0.0.1:" + port + "\r\nOrigin: http://127.0.0.1:" + port))
+                        .startsWith("HTTP/1.1 409");
 
                 launch.process().destroy();
                 launch.awaitNothingLeft();
@@ -192,6 +202,35 @@ class ClusterTest {
                     node + "-calls", counter + (node.equals(source) ? " here" : " from " + source) + " [\\d,]+ ms.*");
             visitor.sees(node + "-counter", Integer.toString(counter));
         }
+    }
+
+    private static void assertLargeNumberIsExact(Visitor visitor, List<String> running) {
+        String source = running.get(0);
+        new Api(visitor.portOf(source)).put(9_007_199_254_740_992L, "");
+        visitor.clicks(source + "-increment");
+        visitor.sees("message", "Node " + source + " raised the counter to 9,007,199,254,740,993\\.");
+        for (String node : running) {
+            visitor.sees(node + "-counter", "9,007,199,254,740,993");
+            visitor.sees(node + "-calls", "9,007,199,254,740,993 .*");
+        }
+    }
+
+    private static void assertFailedBurstIsCounted(Browser browser, Visitor visitor, List<String> running) {
+        String first = running.get(0);
+        String second = running.get(1);
+        browser.answer(first + "/burst", 200, "{\"increments\": 100, \"revisions\": []}");
+        browser.answer(second + "/burst", 503, """
+            {"detail": "No reply.", "outcome": "partly-applied", "applied": 54}
+            """);
+        visitor.clicks("burst");
+        visitor.sees("message", "The nodes confirmed 154 of 200 updates.\nPartly applied on node " + second + ": No reply.");
+
+        browser.disconnect(first + "/burst");
+        visitor.clicks("burst");
+        visitor.sees(
+                "message",
+                "The nodes confirmed 54 of 200 updates.\nOutcome unknown on node %s: .*\nPartly applied on node %s: .*"
+                        .formatted(first, second));
     }
 
     private static void assertForeignPagesAreRefused(int port) throws IOException {

@@ -2,6 +2,7 @@ package io.distsync.cluster;
 
 import io.distsync.testsupport.net.Ports;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -151,31 +152,39 @@ final class Node {
 
     /** Returns a resource of the node, or nothing if the node cannot provide it now. */
     Optional<String> get(String path) {
-        return send("GET", path, READ_WITHIN)
-                .filter(response -> response.statusCode() == 200)
-                .map(HttpResponse::body);
+        try {
+            HttpResponse<String> response = send("GET", path, READ_WITHIN);
+            return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
-    /** Returns the node's response, or nothing if the outcome is unknown. */
-    Optional<HttpResponse<String>> post(String path) {
+    /**
+     * Returns the node's response.
+     *
+     * @throws ConnectException if the request was not sent
+     */
+    HttpResponse<String> post(String path) throws IOException {
+        if (probe() != Status.RUNNING) {
+            throw new ConnectException("Node " + name + " is not running.");
+        }
         return send("POST", path, WRITE_WITHIN);
     }
 
-    private Optional<HttpResponse<String>> send(String method, String path, Duration timeout) {
+    private HttpResponse<String> send(String method, String path, Duration timeout) throws IOException {
         if (!isAlive()) {
-            return Optional.empty(); // Another program may have the port now.
+            throw new ConnectException("Node " + name + " has ended."); // Another program may have the port now.
         }
         HttpRequest request = HttpRequest.newBuilder(URI.create(url() + path))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .timeout(timeout)
                 .build();
         try {
-            return Optional.of(HTTP.send(request, HttpResponse.BodyHandlers.ofString()));
-        } catch (IOException e) {
-            return Optional.empty();
+            return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
+            throw new IOException("Interrupted while waiting for node " + name + ".", e);
         }
     }
 }

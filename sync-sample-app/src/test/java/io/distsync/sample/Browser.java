@@ -156,6 +156,24 @@ public final class Browser implements AutoCloseable {
         return result == null ? "" : result;
     }
 
+    /** Answers the requests of the current tab whose path contains the text. They do not reach the server. */
+    public void answer(String path, int status, String json) {
+        script("""
+            const [part, status, json] = arguments;
+            const original = window.fetch;
+            window.fetch = async (path, options) => path.includes(part) ? new Response(json, { status }) : original(path, options)\
+            """, path, status, json);
+    }
+
+    /** Fails the requests of the current tab whose path contains the text, as a broken connection would. */
+    public void disconnect(String path) {
+        script("""
+            const [part] = arguments;
+            const original = window.fetch;
+            window.fetch = (path, options) => path.includes(part) ? Promise.reject(new TypeError()) : original(path, options)\
+            """, path);
+    }
+
     /** Returns the text of a column in the newest row of the change list. */
     public String newest(String column) {
         return String.valueOf(

@@ -189,7 +189,7 @@ class LivePageTest {
         browser.type("put-counter", "a lot");
         browser.click("put");
         browser.awaitText("put-counter-error", "Please enter a whole number, such as 1,000.");
-        browser.awaitText("put-message", "Not sent: please correct the marked field.");
+        browser.awaitText("put-message", "Not applied: Please correct the marked field.");
 
         browser.type("put-counter", "9,223,372,036,854,775,808");
         browser.click("put");
@@ -286,7 +286,7 @@ class LivePageTest {
         browser.await(driver -> browser.text("lock-remaining").matches("for \\d+ s more"));
 
         browser.click("hold");
-        browser.awaitText("hold-message", "This node already holds the lock or is waiting for it.");
+        browser.awaitText("hold-message", "Not applied: This node already holds the lock or is waiting for it.");
         assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
 
         browser.awaitText("lock-holder", "The lock is free.");
@@ -315,30 +315,48 @@ class LivePageTest {
     @Test
     @FullBuildTest
     void unknownOutcomeOfTheStaleWriteIsNotShownAsRejected() {
-        browser.script("""
-            const original = window.fetch;
-            window.fetch = (path, options) => path.includes('?token=')
-              ? Promise.resolve(new Response('{"detail": "The outcome is unknown."}', { status: 504 }))
-              : original(path, options)\
-            """);
+        browser.answer("?token=", 504, "{\"detail\": \"No reply.\", \"outcome\": \"unknown\"}");
 
         browser.click("fence");
 
-        browser.awaitText("fence-message", "The outcome is unknown.");
+        browser.awaitText("fence-message", "Outcome unknown: No reply.");
         assertThat(browser.text("fence-steps")).contains("accepted").doesNotContain("rejected");
     }
 
     @Test
     @FullBuildTest
     void failedBurstReportsItsConfirmedIncrements() {
-        browser.script("""
-            const problem = { detail: 'No majority.', outcome: 'not-applied', applied: 3, requested: 500 };
-            window.fetch = async () => Response.json(problem, { status: 503 })\
-            """);
+        api.put(Long.MAX_VALUE - 3, "");
 
         browser.click("burst");
 
-        browser.awaitText("message", "Only 3 of 500 increments were confirmed. No majority.");
+        browser.await(driver -> browser.text("message")
+                .startsWith("Partly applied: 3 of 500 increments confirmed, 497 not applied, 0 unknown."));
+        assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
+    }
+
+    @Test
+    void failureSaysWhetherTheChangeWasApplied() {
+        assertOutcomes("increment", "api/state/increment", "message");
+        assertOutcomes("cache-raise", "tea/raise", "cache-message");
+    }
+
+    private static void assertOutcomes(String button, String path, String line) {
+        browser.answer(path, 503, "{\"detail\": \"No majority.\", \"outcome\": \"not-applied\"}");
+        browser.click(button);
+        browser.awaitText(line, "Not applied: No majority.");
+
+        browser.answer(path, 500, "{\"title\": \"Internal Server Error\"}");
+        browser.click(button);
+        browser.awaitText(line, "Outcome unknown: Internal Server Error");
+
+        browser.answer(path, 403, "{\"title\": \"Forbidden\"}");
+        browser.click(button);
+        browser.awaitText(line, "Not applied: Forbidden");
+
+        browser.disconnect(path);
+        browser.click(button);
+        browser.awaitText(line, "Outcome unknown: The node did not respond.");
     }
 
     @Test

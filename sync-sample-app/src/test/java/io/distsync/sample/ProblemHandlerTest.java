@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.ConflictException;
-import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
@@ -71,30 +70,21 @@ class ProblemHandlerTest {
     }
 
     @Test
-    void failedBurstHasTheStatusOfItsCause() throws Exception {
-        MockHttpServletResponse response =
-                responseTo(new BurstFailedException(3, 10, new NotAppliedException("withdrawn")));
-
-        assertThat(response.getStatus()).isEqualTo(503);
-        assertThat(json(response).at("/applied").asInt()).isEqualTo(3);
-        assertThat(json(response).at("/requested").asInt()).isEqualTo(10);
-    }
-
-    @Test
     void unexpectedFailureIsLoggedButNotExposed(CapturedOutput output) throws Exception {
         MockHttpServletResponse response = responseTo(new IllegalStateException("secret"));
 
         assertThat(response.getStatus()).isEqualTo(500);
+        assertThat(json(response).at("/outcome").asString()).isEqualTo("unknown");
         assertThat(response.getContentAsString()).doesNotContain("secret");
         assertThat(output).contains("secret");
     }
 
-    private static JsonNode json(MockHttpServletResponse response) throws Exception {
+    static JsonNode json(MockHttpServletResponse response) throws Exception {
         assertThat(response.getContentType()).isEqualTo("application/problem+json");
         return Api.JSON.readTree(response.getContentAsString());
     }
 
-    private static MockHttpServletResponse responseTo(RuntimeException failure) throws Exception {
+    static MockHttpServletResponse responseTo(RuntimeException failure) throws Exception {
         return MockMvcBuilders.standaloneSetup(new Failing(failure))
                 .setControllerAdvice(new ProblemHandler())
                 .build()

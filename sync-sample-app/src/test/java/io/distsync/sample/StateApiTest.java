@@ -237,6 +237,7 @@ class StateApiTest {
             Response response = api.post("/api/state/burst?n=100");
 
             assertProblem(response, 409);
+            assertThat(response.json().at("/outcome").asString()).isEqualTo("partly-applied");
             assertThat(response.json().at("/applied").asInt()).isEqualTo(10);
             assertThat(response.json().at("/requested").asInt()).isEqualTo(100);
             assertThat(api.get("/api/state").counter()).isEqualTo(Long.MAX_VALUE);

@@ -38,7 +38,7 @@ record Order(Status status, String item) {
 
     private void require(Status expected) {
         if (status != expected) {
-            throw new RefusedException("Refused: the order is " + status.name().toLowerCase(Locale.ROOT) + ".");
+            throw new RefusedException("The order is " + status.name().toLowerCase(Locale.ROOT) + ".");
         }
     }
 

@@ -25,6 +25,25 @@ class CachePanelTest extends AbstractPanelTest {
     }
 
     @Test
+    void priceBeyondDoublePrecisionIsShownExactly() {
+        browser.answer("tea/raise", 200, "{\"priceCents\": 9007199254740993}");
+
+        browser.click("cache-raise");
+
+        browser.awaitText("cache-message", "Tea costs 90,071,992,547,409.93. The row was evicted.");
+    }
+
+    @Test
+    void failedReadHasNoOutcome() {
+        browser.awaitText("cache-price-tea", "–");
+        browser.answer("cache/products", 503, "{\"detail\": \"No majority.\", \"outcome\": \"not-applied\"}");
+
+        browser.click("cache-read");
+
+        browser.awaitText("cache-message", "No majority.");
+    }
+
+    @Test
     void unknownProductIsRejected() {
         assertThat(api.get("/api/cache/products/milk").status()).isEqualTo(400);
     }

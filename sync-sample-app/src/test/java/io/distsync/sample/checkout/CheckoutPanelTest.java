@@ -38,6 +38,17 @@ class CheckoutPanelTest extends AbstractPanelTest {
         assertThat(browser.consoleWarnings()).hasSize(2).allMatch(line -> line.matches(".*status of 40[29].*"));
     }
 
+    @Test
+    void stockBeyondDoublePrecisionIsShownExactly() {
+        browser.answer("api/checkout", 200, """
+            {"ledger": {"totals": {"orders": 0, "quantity": 0}, "rows": [], "events": [],
+                        "stock": {"delivered": 9007199254740993, "available": 9007199254740993}}}
+            """);
+
+        browser.awaitText("checkout-stock", "9,007,199,254,740,993");
+        browser.awaitText("checkout-verdict", "all agree");
+    }
+
     private static void click(String button, String message) {
         browser.click(button);
         browser.await(driver -> browser.text("checkout-message").contains(message));
