@@ -1,5 +1,5 @@
 // The panel for a scheduled job: its running attempt and its history in the whole cluster.
-import { $, addPanel, create, pill, row, setText } from './panel.js';
+import { $, addPanel, create, pill, processOf, row, setText } from './panel.js';
 
 const HISTORY_ROWS = 8;
 const LEVELS = { SUCCEEDED: 'good', FAILED: 'bad', TIMED_OUT: 'bad', LOST: 'bad', INTERRUPTED: 'warn', MISSED: 'warn' };
@@ -35,10 +35,6 @@ const panel = addPanel({
 const clock = new Intl.DateTimeFormat('en', { timeStyle: 'medium', hourCycle: 'h23' });
 const time = (instant) => clock.format(new Date(instant));
 
-/** The name of a node in the history has the form application@host:pid. */
-const withoutApplication = (node) => node.slice(node.indexOf('@') + 1);
-const pidOf = (node) => node.match(/:(\d+)$/)?.[1];
-
 let job = { paused: false, running: null };
 
 const refresh = panel.poll('api/job', (latest) => {
@@ -53,14 +49,14 @@ const refresh = panel.poll('api/job', (latest) => {
 
 function drawAttempt({ running, paused, shared }) {
   if (running) {
-    const node = withoutApplication(running.node) + (running.here ? ' (this node)' : '');
+    const node = processOf(running.node).node + (running.here ? ' (this node)' : '');
     pill($('job-state'), 'running', 'good');
     setText($('job-attempt'), `Attempt ${running.attempt} for ${time(running.due)} runs on ${node}.`);
   } else {
     pill($('job-state'), paused ? 'paused' : 'waiting', paused ? 'warn' : 'idle');
     setText($('job-attempt'), 'No attempt is running.');
   }
-  const pid = shared && running && pidOf(running.node);
+  const pid = shared && running && processOf(running.node).pid;
   $('job-crash').hidden = !pid;
   setText($('job-kill'), pid ? `kill -9 ${pid}` : '');
   $('job-fail').setAttribute('aria-disabled', !running?.here);
@@ -69,7 +65,7 @@ function drawAttempt({ running, paused, shared }) {
 function historyRow({ due, manual, attempt, node, outcome }) {
   const result = create('span', { className: 'pill' });
   pill(result, outcome, LEVELS[outcome] ?? 'idle');
-  return row(time(due) + (manual ? ' (manual)' : ''), attempt ? `${attempt} on ${withoutApplication(node)}` : 'none', result);
+  return row(time(due) + (manual ? ' (manual)' : ''), attempt ? `${attempt} on ${processOf(node).node}` : 'none', result);
 }
 
 async function command(name, reply) {

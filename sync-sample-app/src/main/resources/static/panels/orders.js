@@ -1,4 +1,4 @@
-import { $, addPanel, integers, pill, request, row, setText, statusLine } from './panel.js';
+import { $, addPanel, integers, pill, processOf, request, row, setText, statusLine } from './panel.js';
 
 const ITEMS = ['coffee', 'tea'];
 const LEVELS = { RUNNING: 'good', FAILED: 'bad' };
@@ -33,7 +33,7 @@ const refresh = panel.poll('api/sales', ({ items, projection }) => {
     row(item, ...['open', 'shipped', 'cancelled'].map((status) => integers.format(items[item]?.[status] ?? 0)))));
   const { state, owner, active, rebuild } = projection;
   pill($('orders-state'), rebuild ? 'replaying' : state.toLowerCase(), LEVELS[state] ?? 'warn');
-  setText($('orders-projection'), `Projection: generation ${active.number}, lag ${active.lag}, owner ${owner ?? 'none'}.`);
+  setText($('orders-projection'), `Projection: generation ${active.number}, lag ${active.lag}, owner ${owner ? processOf(owner).node : 'none'}.`);
 });
 
 const randomId = () => crypto.getRandomValues(new Uint32Array(1))[0].toString(36);

@@ -8,6 +8,12 @@ export const $ = (id) => document.getElementById(id);
 export const create = (name, properties) => Object.assign(document.createElement(name), properties);
 export const integers = new Intl.NumberFormat('en');
 
+/** Splits the name that the library gives a process, which is application@node:pid in the sample. */
+export function processOf(name) {
+  const [, node = name, pid] = /@(.*):(\d+)$/.exec(name) ?? [];
+  return { node, pid };
+}
+
 /** Parses JSON. Integers beyond 2^53 become BigInt if the browser exposes their source text. */
 export function parse(text) {
   return JSON.parse(text, (_, value, context) =>

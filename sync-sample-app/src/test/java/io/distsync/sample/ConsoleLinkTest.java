@@ -22,6 +22,17 @@ class ConsoleLinkTest extends AbstractPanelTest {
         assertThat(browser.all("[data-action]")).isEmpty();
     }
 
+    @Test
+    void consoleUsesTheNameOfTheNode() {
+        browser.awaitText("node", "tester");
+
+        browser.click("console");
+
+        String name = "distsync-sample@tester:" + ProcessHandle.current().pid();
+        browser.awaitTrue("document.querySelector('.identity')?.textContent.includes('" + name + "')");
+        open("Nodes", name);
+    }
+
     private static void open(String section, String expected) {
         browser.await(driver -> driver.findElement(By.linkText(section))).click();
         browser.await(driver -> content().contains(expected));

@@ -35,23 +35,34 @@ class SampleApplicationTest {
     }
 
     @Test
+    void libraryUsesTheGeneratedNodeName() {
+        try (ConfigurableApplicationContext context = start()) {
+            Api api = apiOf(context);
+            String name = api.get("/api/state/source").json().at("/node").asString();
+
+            assertThat(api.get("/actuator/syncadmin").json().at("/node").asString())
+                    .startsWith("distsync-sample@" + name + ":");
+        }
+    }
+
+    @Test
     void emptyHostDefaultsToLocalhost() {
         assertThat(bind("sample.host", "").host()).isEqualTo("localhost");
     }
 
     @Test
-    void nodeNameIsLimitedTo1024Characters(CapturedOutput output) {
-        try (ConfigurableApplicationContext context = start("--sample.node=" + "n".repeat(1_024))) {
+    void nodeNameIsLimitedTo253Characters(CapturedOutput output) {
+        try (ConfigurableApplicationContext context = start("--sample.node=" + "n".repeat(253))) {
             eventually()
                     .until(() ->
                             apiOf(context).get("/api/nodes").json().at("/nodes").size() == 1);
         }
 
-        assertThatThrownBy(() -> start("--sample.node=" + "n".repeat(1_025))).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> start("--sample.node=" + "n".repeat(254))).isInstanceOf(RuntimeException.class);
 
         assertThat(output)
                 .contains("APPLICATION FAILED TO START")
-                .contains("sample.node must have at most 1024 characters, but has 1025");
+                .contains("sample.node must have at most 253 characters, but has 254");
     }
 
     @Test

@@ -40,7 +40,7 @@ final class JobController {
     /**
      * A running attempt.
      *
-     * @param node the application, the host and the process id
+     * @param node the application, the name of the node and the process id
      * @param here whether this node runs the attempt
      */
     record Attempt(Instant due, int attempt, String node, boolean here) {}

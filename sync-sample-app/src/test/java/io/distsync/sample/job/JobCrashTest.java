@@ -57,7 +57,7 @@ class JobCrashTest {
                     assertThat(history).hasSize(2);
                     assertItem(history.get(1), running.at("/due"), 1, victim, "LOST");
                     assertItem(history.get(0), running.at("/due"), 2, survivor, "SUCCEEDED");
-                    assertPageShowsBothAttempts(browser, victim, survivor);
+                    assertPageShowsBothAttempts(browser);
                 }
             }
         }
@@ -70,11 +70,9 @@ class JobCrashTest {
         assertThat(item.at("/outcome").asString()).isEqualTo(outcome);
     }
 
-    private static void assertPageShowsBothAttempts(Browser browser, Node victim, Node survivor) {
+    private static void assertPageShowsBothAttempts(Browser browser) {
         browser.await(driver -> browser.text("job-history").contains("SUCCEEDED"));
-        assertThat(browser.text("job-history"))
-                .matches("(\\S+) 2 on \\S+:%d\\sSUCCEEDED\\s\\1 1 on \\S+:%d\\sLOST"
-                        .formatted(survivor.pid(), victim.pid()));
+        assertThat(browser.text("job-history")).matches("(\\S+) 2 on survivor\\sSUCCEEDED\\s\\1 1 on victim\\sLOST");
         browser.emulatePhone(320, 844);
         assertThat(browser.clippedTexts("#job-history td")).isEmpty();
         assertThat(browser.consoleWarnings()).isEmpty();

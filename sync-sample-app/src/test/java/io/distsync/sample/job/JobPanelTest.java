@@ -21,7 +21,7 @@ class JobPanelTest extends AbstractPanelTest {
 
         browser.click("job-fail");
         browser.awaitText("job-attempt", attempt.replace("Attempt 1", "Attempt 2"));
-        assertThat(browser.text("job-history")).matches("[\\d:]{8} 1 on \\S+\\sFAILED");
+        assertThat(browser.text("job-history")).matches("[\\d:]{8} 1 on tester\\sFAILED");
 
         browser.click("job-pause");
         browser.awaitText("job-next", "paused");
@@ -37,6 +37,6 @@ class JobPanelTest extends AbstractPanelTest {
     }
 
     private static void awaitAttempt(int number) {
-        browser.await(driver -> browser.text("job-attempt").matches("Attempt " + number + " .* \\(this node\\)\\."));
+        browser.await(driver -> browser.text("job-attempt").matches("Attempt " + number + " .* on tester \\(this node\\)\\."));
     }
 }

@@ -13,7 +13,7 @@ class OrdersPanelTest extends AbstractPanelTest {
         click("orders-ship", "Place an order first.");
         click("orders-tea", ": placed.");
         click("orders-ship", ": placed, shipped.");
-        click("orders-cancel", "Refused: the order is shipped.");
+        click("orders-cancel", "Not applied: The order is shipped.");
         assertThat(browser.consoleWarnings()).singleElement().asString().contains("status of 409");
         click("orders-tea", ": placed.");
         click("orders-cancel", ": placed, cancelled.");
@@ -24,6 +24,19 @@ class OrdersPanelTest extends AbstractPanelTest {
 
         browser.await(driver -> browser.text("orders-projection").contains("generation 2,"));
         assertThat(browser.text("orders-sales")).contains("tea 0 1 1");
+    }
+
+    @Test
+    void projectionNamesItsOwnerAsThePageDoes() {
+        browser.await(driver -> browser.text("orders-projection").endsWith("owner tester."));
+    }
+
+    @Test
+    void appliedCommandIsConfirmedAlthoughItsEventsAreUnreadable() {
+        browser.answer("/place", 200, "{\"status\": \"OPEN\", \"item\": \"coffee\"}");
+        browser.disconnect("/events");
+
+        click("orders-coffee", " is open. Its events cannot be read now.");
     }
 
     private static void click(String button, String message) {
