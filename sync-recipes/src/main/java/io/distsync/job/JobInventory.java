@@ -11,6 +11,7 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.Selection;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.inventory.EntrySearch;
+import io.distsync.internal.recipe.inventory.Parts;
 import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.recipe.node.NodeInventory;
 import io.distsync.internal.recipe.node.StoredNode;
@@ -111,14 +112,21 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
         List<Entry> definition = store.peek(topic, Selection.keys(keyOf(id))).entries();
         return read(topic, definition).stream().findAny().map(job -> {
             List<JobRecord> history = new JobReader(store, service.codec()).history(topic, nameOf(id));
-            List<Map<String, Object>> runs = Stream.concat(
-                            job.status().running().stream().map(JobInventory::attempt),
-                            history.stream().map(record -> run(record, query)))
-                    .limit(MAX_RUNS)
-                    .toList();
+            List<JobRecord> missed =
+                    history.stream().filter(JobInventory::isMissed).toList();
+            Stream<Map<String, Object>> runs = Stream.concat(
+                    job.status().running().stream().map(attempt -> attempt(job.stored(), attempt)),
+                    history.stream().filter(record -> !isMissed(record)).map(record -> run(record, query)));
             return describe(job, query)
-                    .detail("runs", runs)
-                    .detail("runCount", job.status().running().size() + history.size())
+                    .detail("runs", runs.limit(MAX_RUNS).toList())
+                    .detail("runCount", job.status().running().size() + history.size() - missed.size())
+                    .detail(
+                            "missedPeriods",
+                            missed.stream()
+                                    .limit(MAX_RUNS)
+                                    .map(JobInventory::missedPeriod)
+                                    .toList())
+                    .detail("missedPeriodCount", missed.size())
                     .build();
         });
     }
@@ -155,6 +163,8 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
         JobRecord last = status.last();
         boolean paused = status.state() == JobStatus.State.PAUSED;
         boolean orphaned = status.state() == JobStatus.State.ORPHANED && job.local() == null;
+        Instant nextDue = paused ? null : status.nextDue();
+        Instant requested = job.stored().waitingRequest();
 
         Resource.Builder resource = Resource.builder(idOf(job.topic(), status.name()), status.name())
                 .detail("namespace", TopicName.given(job.topic()).substring(prefix.length()))
@@ -164,9 +174,8 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
                 .detail("local", job.local() != null)
                 .detail("shards", status.shards())
                 .detail("runningCount", status.running().size())
-                .detail(
-                        "nextDue",
-                        status.nextDue() == null ? null : status.nextDue().toString())
+                .detail("nextDue", nextDue == null ? null : nextDue.toString())
+                .detail("requested", requested == null ? null : requested.toString())
                 .detail("overdueMillis", status.overdue().toMillis())
                 .detail("failures", status.failures())
                 .detail("lastOutcome", last == null ? null : last.outcome().name())
@@ -224,12 +233,7 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
     private static List<Resource.Offer> offers(Found job, boolean paused) {
         String version = job.stored().definitionVersion().toString();
         List<Resource.Offer> offers = new ArrayList<>();
-        offers.add(new Resource.Offer(
-                "run",
-                "",
-                version,
-                "One additional run starts on any node, after the current run and even during a pause."
-                        + (job.status().shards() > 0 ? " It runs for each shard." : "")));
+        offers.add(new Resource.Offer("run", "", version, effectOfRequest(job)));
         offers.add(
                 paused
                         ? new Resource.Offer(
@@ -253,10 +257,34 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
         return offers;
     }
 
-    private static Map<String, Object> attempt(JobStatus.Running attempt) {
+    private static String effectOfRequest(Found job) {
+        boolean hasShards = job.status().shards() > 0;
+        if (job.stored().waitingRequest() == null) {
+            return "One additional run starts on any node, after the current run and even during a pause."
+                    + (hasShards ? " It runs for each shard." : "");
+        }
+        return "A requested run is already waiting. Until that run starts, a further request joins it and adds no run."
+                + (hasShards ? " A shard that has already started it runs again." : "");
+    }
+
+    private static boolean isMissed(JobRecord record) {
+        return record.outcome() == JobOutcome.MISSED;
+    }
+
+    private static Map<String, Object> missedPeriod(JobRecord record) {
+        return Parts.describe(
+                "from", record.due().toString(),
+                "until", record.detail().replace(JobRule.MISSED_UP_TO, ""),
+                "shard", record.shard(),
+                "noticed", record.ended().toString(),
+                "node", record.node());
+    }
+
+    private static Map<String, Object> attempt(StoredJob stored, JobStatus.Running attempt) {
         Map<String, Object> run =
                 run(attempt.shard(), attempt.due(), attempt.attempt(), attempt.node(), attempt.started());
         run.put("outcome", JobStatus.State.RUNNING.name());
+        run.put("manual", stored.hasManualRun(attempt.shard()));
         run.put("elapsedMillis", attempt.elapsed().toMillis());
         run.put("token", attempt.token().toString());
         return run;

@@ -22,6 +22,9 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     private static final long LONGEST_RUN_MILLIS = 3_600_000;
     static final int MAX_DETAIL_LENGTH = 200;
 
+    /** Precedes the last missed due time in the detail of a history item. It is part of the stored format. */
+    static final String MISSED_UP_TO = "up to ";
+
     /**
      * The stored facts of a slot.
      *
@@ -141,7 +144,7 @@ record JobRule(JobSchedule schedule, JobOptions options) {
     }
 
     private static HistoryItem missed(long first, long last, String node, long stamp) {
-        String detail = "up to " + Instant.ofEpochMilli(last);
+        String detail = MISSED_UP_TO + Instant.ofEpochMilli(last);
         return new HistoryItem(first, false, 0, node, stamp, stamp, JobOutcome.MISSED, true, detail);
     }
 

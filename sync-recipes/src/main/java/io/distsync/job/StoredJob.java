@@ -6,6 +6,7 @@ import io.distsync.job.StoredJobEntry.Progress;
 import io.distsync.job.StoredJobEntry.Run;
 import io.distsync.job.StoredJobEntry.State;
 import io.distsync.version.Version;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -131,6 +132,20 @@ final class StoredJob {
             }
         }
         return new Facts(Objects.requireNonNull(definition()), state, progress, leased.contains(slot));
+    }
+
+    /** Returns the time of the latest request, if a slot has not started its run. The job must have a definition. */
+    @Nullable
+    Instant waitingRequest() {
+        return currentSlots().stream().map(this::facts).anyMatch(Facts::isRequested)
+                ? Instant.ofEpochMilli(Objects.requireNonNull(definition()).requested())
+                : null;
+    }
+
+    /** @param shard the index of the shard, or {@code null} if the job has no shards */
+    boolean hasManualRun(@Nullable Integer shard) {
+        Run run = state(currentSlots().get(shard == null ? 0 : shard)).value().run();
+        return run != null && run.manual();
     }
 
     /** Returns another number of shards with which the running due time of the slot has also started. */

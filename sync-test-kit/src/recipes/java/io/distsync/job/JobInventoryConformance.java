@@ -116,6 +116,56 @@ public abstract class JobInventoryConformance extends JobCommandConformance {
 
     @Test
     @Tag("job-inventory")
+    @DisplayName("O38: a job shows a manual run from its start, and the one request that waits behind it")
+    @Needs(ADMIN)
+    void inventoryShowsRequests() {
+        KindUnderTest jobs = operator();
+        Blocker blocker = new Blocker();
+        Node node = new Node().schedule(JOB, EVERY_100, OPTIONS, blocker);
+        settle(node);
+        jobs.perform(id(), "run");
+        blocker.awaitRun();
+
+        Resource running = jobs.get(id());
+        assertThat(column(running, "runs", "manual")).containsExactly(true);
+        assertThat(running.details()).doesNotContainKey("requested");
+        assertThat(running.actions().get(0).warning()).startsWith("One additional run");
+
+        jobs.perform(id(), "run");
+        Resource waiting = jobs.get(id());
+        assertThat(waiting.details()).containsKey("requested");
+        assertThat(waiting.actions().get(0).warning()).contains("joins it");
+
+        jobs.perform(id(), "run");
+        blocker.open();
+        settle(node);
+        assertThat(jobs.get(id()).details()).containsEntry("runCount", 2).doesNotContainKey("requested");
+    }
+
+    @Test
+    @Tag("job-inventory")
+    @DisplayName("O38: a paused job has no next due time, and the due times that it misses are no runs")
+    @Needs(ADMIN)
+    void inventoryShowsPauseAndMisses() {
+        KindUnderTest jobs = operator();
+        Node node = start(EVERY_100, OPTIONS);
+        jobs.perform(id(), "pause");
+        settle(node);
+        moveTo(310, node);
+        assertThat(jobs.get(id()).details()).doesNotContainKey("nextDue");
+
+        jobs.perform(id(), "resume");
+        settle(node);
+
+        Resource resumed = jobs.get(id());
+        assertThat(resumed.details()).containsEntry("runCount", 1).containsEntry("nextDue", at(400).toString());
+        assertThat(column(resumed, "runs", "due")).containsExactly(at(300).toString());
+        assertThat(column(resumed, "missedPeriods", "from")).containsExactly(at(100).toString());
+        assertThat(column(resumed, "missedPeriods", "until")).containsExactly(at(200).toString());
+    }
+
+    @Test
+    @Tag("job-inventory")
     @DisplayName("O38: a job with shards shows the attempts of each shard, and cannot be deleted while one runs")
     @Needs(ADMIN)
     void inventoryShowsShards() {
