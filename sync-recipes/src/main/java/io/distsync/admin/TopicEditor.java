@@ -38,16 +38,18 @@ record TopicEditor(StoreAccess store, Action action) {
     private static final Duration IDLE = Duration.ofMinutes(10);
 
     static Resource.Offer edit(Entry entry, ValueRules rules) {
-        return writing("edit", entry.key(), entry.version().toString(), rules);
+        return writing("edit", entry.key(), entry.version().toString(), rules, "");
     }
 
     /** The request names the new key as its target, so that the audit trail has it. */
     static Resource.Offer creation(ValueRules rules) {
-        return writing("create", "", ABSENT, rules);
+        return writing(
+                "create", "", ABSENT, rules, " The application reads an entry only if it uses the topic as a map.");
     }
 
     static Resource.Offer firstState(ValueRules rules) {
-        return writing("set", "", ABSENT, rules);
+        return writing(
+                "set", "", ABSENT, rules, " The application reads this value only if it uses the topic as a state.");
     }
 
     /** @param present the version of a key that has an earlier value in the log */
@@ -71,12 +73,16 @@ record TopicEditor(StoreAccess store, Action action) {
                         + " A counter is never lowered, but numbers inside a value go back with it.");
     }
 
-    private static Resource.Offer writing(String verb, String key, String expected, ValueRules rules) {
+    private static Resource.Offer writing(String verb, String key, String expected, ValueRules rules, String more) {
         String check = rules.type() == null
                 ? "The value is unchecked: this node does not know its type, and requires only well-formed JSON. A wrong value stops the nodes that read it."
                 : "The value must be a complete " + rules.type() + ". The application's own rules are not checked.";
         return new Resource.Offer(
-                verb, key, expected, List.of(VALUE), "The listeners of all nodes receive the new value. " + check);
+                verb,
+                key,
+                expected,
+                List.of(VALUE),
+                "The listeners of all nodes receive the new value. " + check + more);
     }
 
     static Resource.Offer deletion(Entry entry) {

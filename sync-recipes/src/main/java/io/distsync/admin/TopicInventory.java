@@ -7,6 +7,7 @@ import io.distsync.SyncStatus;
 import io.distsync.Topic;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
+import io.distsync.backend.Selection;
 import io.distsync.backend.TopicDetails;
 import io.distsync.backend.TopicFilter;
 import io.distsync.backend.TopicListing;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The kind {@code topics}: the size, the entries and the logged changes of every topic in the store.
  *
- * <p>An entry offers {@code edit}, {@code delete}, {@code revert} and {@code force-revert}. A topic offers {@code create} and {@code remove}, and
- * {@code set} while it is empty. The topics of recipes and of the library
+ * <p>An entry offers {@code edit}, {@code delete}, {@code revert} and {@code force-revert}. A topic offers {@code remove}. A map also offers
+ * {@code create}, and an absent state {@code set}. The topics of recipes and of the library
  * show no values and offer no actions. Only the recipe knows which of its values are secret, and which changes keep its topics
  * consistent. This node cannot tell whether another node uses such a topic.
  */
@@ -158,7 +159,7 @@ public final class TopicInventory implements ResourceKind {
                         ? describeOlder(id, details, cursor, query)
                         : describe(id, details, query))
                 .or(() -> unwritten(id).map(resource -> {
-                    offerCreation(0, rulesOf(id), query, resource);
+                    offerCreation(0, List.of(), rulesOf(id), query, resource);
                     return resource.detail("items", List.of()).build();
                 }));
     }
@@ -176,7 +177,7 @@ public final class TopicInventory implements ResourceKind {
             ValueRules rules = rulesOf(topic);
             inspect(entries, rules, resource);
             log.ifPresent(latest -> offerReversals(latest.changes(), newestVersions(latest.changes()), resource));
-            offerCreation(details.entries(), rules, query, resource);
+            offerCreation(details.entries(), sampleKeys(topic, details), rules, query, resource);
             resource.offer(TopicEditor.removal(details));
         }
         return resource.build();
@@ -253,16 +254,33 @@ public final class TopicInventory implements ResourceKind {
                         .offer(TopicEditor.forcedReversal(key)));
     }
 
-    /** A definition does not say whether its topic is a state or a map, so an empty topic offers both. */
-    private static void offerCreation(long entries, ValueRules rules, ResourceQuery query, Resource.Builder resource) {
+    /** Returns the last key, or else the keys of the latest changes. The key of a state is empty, so it comes first. */
+    private List<String> sampleKeys(String topic, TopicDetails details) {
+        if (details.entries() > 0) {
+            return store.peek(topic, Selection.last("", 1)).entries().stream()
+                    .map(Entry::key)
+                    .toList();
+        }
+        return new LogReader(store, topic, details)
+                .latest("").stream()
+                        .flatMap(log -> log.changes().stream())
+                        .map(Change::key)
+                        .toList();
+    }
+
+    /** Only its keys say whether a topic is a state or a map, so a topic that has never had one offers both. */
+    private static void offerCreation(
+            long entries, List<String> keys, ValueRules rules, ResourceQuery query, Resource.Builder resource) {
         if (!rules.canCheck()) {
             return;
         }
-        if (entries == 0) {
+        if (entries == 0 && (keys.isEmpty() || keys.contains(""))) {
             resource.offer(TopicEditor.firstState(rules));
         }
-        resource.offer(TopicEditor.creation(rules))
-                .detail("initialValue", query.showValues() ? StoredValues.editableText(rules.initial()) : null);
+        if (keys.isEmpty() || !keys.stream().allMatch(String::isEmpty)) {
+            resource.offer(TopicEditor.creation(rules));
+        }
+        resource.detail("initialValue", query.showValues() ? StoredValues.editableText(rules.initial()) : null);
     }
 
     @Override

@@ -12,12 +12,15 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
+import java.io.ByteArrayOutputStream;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,19 @@ final class ValueRules {
 
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,16}");
     private static final int MAX_NAMED_PROPERTIES = 10;
+
+    /** Matches the end of a message of the JSON codec, which omits its cause because that may quote the value. */
+    private static final Pattern FAULT = Pattern.compile(
+            ": (?<exception>\\w+)(?: by \\w+)?(?<property> in property '.*')? at line (?<line>\\d+), column \\d+"
+                    + "(?<constant>; .* lacks the stored constant.*)?$");
+
+    private static final Map<String, String> CAUSES = Map.of(
+            "MismatchedInputException", "a wrong type or format",
+            "InvalidFormatException", "a wrong type or format",
+            "InvalidNullException", "a forbidden null",
+            "InvalidTypeIdException", "a missing or unknown subtype",
+            "InputCoercionException", "a number that is out of range",
+            "ValueInstantiationException", "content that its constructor rejects");
 
     private final boolean isJson;
     private final int maxBytes;
@@ -96,7 +112,7 @@ final class ValueRules {
     }
 
     /**
-     * Returns the bytes that replace a stored value.
+     * Returns the bytes that replace a stored value. The checks read the text as it is given, so their positions refer to it.
      *
      * @throws IllegalArgumentException if the text is not a value of the topic
      */
@@ -108,11 +124,12 @@ final class ValueRules {
         if (!UTF_8.newEncoder().canEncode(text)) {
             throw new IllegalArgumentException("the value contains an unpaired surrogate");
         }
-        byte[] bytes = (isJson ? text.strip() : text).getBytes(UTF_8);
+        byte[] bytes = text.getBytes(UTF_8);
         if (isJson) {
             JsonSyntax.check(bytes);
         }
-        byte[] checked = format == null ? bytes : typed(format, bytes, stored);
+        byte[] typed = format == null ? bytes : typed(format, bytes, stored);
+        byte[] checked = isJson ? withoutWhiteSpace(typed) : typed;
         if (mayBeCounter(stored) && !isCount(checked)) {
             throw new IllegalArgumentException("the entry may be a counter, so the value must be a whole number from -"
                     + Limits.MAX_INTEGER + " to " + Limits.MAX_INTEGER);
@@ -133,8 +150,7 @@ final class ValueRules {
                     isJson && given.unknown().isEmpty() && given.missing().isEmpty();
             replacement = fits ? target.encode(given.value()) : bytes;
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException(
-                    "the value is no " + type() + ": " + reasonOf(e).replace("the stored", "the"));
+            throw new IllegalArgumentException(explain(reasonOf(e)));
         }
         refuse(
                 "has properties that " + type() + " does not declare",
@@ -149,6 +165,33 @@ final class ValueRules {
                             + " as it is written; check for null, quotes, too many digits, repeated elements and the rules of its constructor");
         }
         return replacement;
+    }
+
+    /** Rewords the message of the codec for the operator who has typed the value. */
+    private String explain(String reason) {
+        Matcher fault = FAULT.matcher(reason);
+        String cause = fault.find() ? CAUSES.get(fault.group("exception")) : null;
+        if (cause == null) {
+            return "the value is no " + type() + ": " + reason.replace("the stored", "the");
+        }
+        String property = fault.group("property");
+        return "the value has " + (fault.group("constant") == null ? cause : "an unknown constant")
+                + (property == null ? "" : property + ", on line " + fault.group("line"));
+    }
+
+    /** Removes the white space between the tokens of well-formed JSON. Every token keeps its text. */
+    private static byte[] withoutWhiteSpace(byte[] json) {
+        ByteArrayOutputStream compact = new ByteArrayOutputStream(json.length);
+        boolean inString = false;
+        boolean escaped = false;
+        for (byte next : json) {
+            if (inString || Byte.toUnsignedInt(next) > ' ') {
+                compact.write(next);
+            }
+            inString ^= next == '"' && !escaped;
+            escaped = next == '\\' && !escaped;
+        }
+        return compact.toByteArray();
     }
 
     private static void refuse(

@@ -421,7 +421,8 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
             eventually().until(() -> view.get().requests() == 7);
             node.topics.assertStale(set);
         }
-        Action withoutKey = node.topics.offered(id, "create").withArgument("value", SEVEN);
+        assertThat(verbs(node.topics.get(id))).doesNotContain("create", "set");
+        Action withoutKey = new Action("topics", id, "create", "", Version.ABSENT.toString(), Map.of("value", SEVEN));
         assertThatIllegalArgumentException().isThrownBy(() -> node.topics.kind().perform(withoutKey));
         Action create = new Action("topics", id, "create", "a", withoutKey.expected(), withoutKey.arguments());
         node.topics.kind().perform(create);
