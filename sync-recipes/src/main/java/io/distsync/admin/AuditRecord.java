@@ -4,12 +4,14 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.text.TopicName;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of an action.
  *
+ * @param owner the holder, leader or instance behind the target, if it is known. Releases before 0.8.0 do not store it
  * @param outcome {@code started}, {@code applied}, {@code not-applied} or {@code unknown}
  */
 record AuditRecord(
@@ -21,13 +23,15 @@ record AuditRecord(
         String action,
         String target,
         String expected,
+        @Nullable String owner,
         String reason,
         String outcome,
         @Nullable String problem) {
 
     private static final int MAX_PROBLEM_LENGTH = 500;
 
-    static AuditRecord started(long atMillis, String node, Action action, String actor, String reason) {
+    static AuditRecord started(
+            long atMillis, String node, Action action, @Nullable String owner, String actor, String reason) {
         return new AuditRecord(
                 atMillis,
                 actor,
@@ -37,6 +41,7 @@ record AuditRecord(
                 action.name(),
                 action.target(),
                 action.expected(),
+                owner,
                 reason,
                 "started",
                 null);
@@ -58,11 +63,12 @@ record AuditRecord(
     }
 
     private AuditRecord ended(String result, @Nullable String cause) {
-        return new AuditRecord(atMillis, actor, node, kind, resource, action, target, expected, reason, result, cause);
+        return new AuditRecord(
+                atMillis, actor, node, kind, resource, action, target, expected, owner, reason, result, cause);
     }
 
     boolean mentions(String text) {
-        return Stream.of(actor, kind, resource, resourceName(), action, target, reason)
+        return Stream.of(actor, kind, resource, resourceName(), action, target, Objects.toString(owner, ""), reason)
                 .anyMatch(field -> field.contains(text));
     }
 
@@ -80,6 +86,7 @@ record AuditRecord(
                 .detail("resource", resourceName())
                 .detail("resourceId", resource.equals(resourceName()) ? null : resource)
                 .detail("action", action)
+                .detail("owner", owner)
                 .detail("target", target)
                 .detail("expected", expected)
                 .detail("reason", reason)
@@ -90,7 +97,8 @@ record AuditRecord(
 
     /** Returns one line for the log. */
     String describe() {
-        return Text.printable("%s on %s '%s', target '%s', expecting '%s', by '%s' because '%s': %s"
-                .formatted(action, kind, resourceName(), target, expected, actor, reason, outcome));
+        String ofOwner = owner == null ? "" : " of '" + owner + "'";
+        return Text.printable("%s on %s '%s', target '%s'%s, expecting '%s', by '%s' because '%s': %s"
+                .formatted(action, kind, resourceName(), target, ofOwner, expected, actor, reason, outcome));
     }
 }

@@ -43,9 +43,9 @@ final class AuditTrail implements ResourceKind {
     }
 
     /** Runs the work between the two writes of its record. */
-    void record(Action action, String actor, String reason, Runnable work) {
+    void record(Action action, @Nullable String owner, String actor, String reason, Runnable work) {
         long now = RecipeMap.of(records()).time().epochMillis();
-        AuditRecord started = AuditRecord.started(now, node, action, actor, reason);
+        AuditRecord started = AuditRecord.started(now, node, action, owner, actor, reason);
         String key = store(null, started);
         try {
             work.run();

@@ -2,11 +2,13 @@ package io.distsync.admin;
 
 import io.distsync.SyncService;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.recipe.inventory.OwnedTargets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the resources of the whole cluster, and performs and audits the actions of operators. Any node can do both.
@@ -92,7 +94,19 @@ public final class SyncAdmin {
         if (!action.arguments().isEmpty()) {
             checkArguments(action, kind.argumentsOf(action));
         }
-        audit(action, actor, reason, () -> kind.perform(action));
+        checkLengths(action, actor, reason);
+        audit.record(action, ownerOf(kind, action), actor, reason, () -> kind.perform(action));
+    }
+
+    /** A failed read must not prevent the action, which reports a malformed request or an outage itself. */
+    private static @Nullable String ownerOf(ResourceKind kind, Action action) {
+        try {
+            return kind instanceof OwnedTargets targets
+                    ? targets.ownerOf(action).orElse(null)
+                    : null;
+        } catch (RuntimeException e) {
+            return null;
+        }
     }
 
     /** A kind would ignore an argument such as {@code dryRun}, and apply the action. */
@@ -111,6 +125,11 @@ public final class SyncAdmin {
      * @param action describes the work; its kind need not exist
      */
     public void audit(Action action, String actor, String reason, Runnable work) {
+        checkLengths(action, actor, reason);
+        audit.record(action, null, actor, reason, work);
+    }
+
+    private static void checkLengths(Action action, String actor, String reason) {
         checkLength("kind", action.kind());
         checkLength("id", action.id());
         checkLength("action", action.name());
@@ -118,7 +137,6 @@ public final class SyncAdmin {
         checkLength("expected", action.expected());
         checkLength("actor", actor);
         checkLength("reason", reason);
-        audit.record(action, actor, reason, work);
     }
 
     private static void checkLength(String name, String text) {

@@ -6,6 +6,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.internal.recipe.inventory.NamedTopics;
+import io.distsync.internal.recipe.inventory.OwnedTargets;
 import io.distsync.internal.recipe.inventory.Parts;
 import io.distsync.internal.recipe.inventory.TopicContents;
 import io.distsync.internal.recipe.inventory.TopicContents.Item;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The elections that have a leader or a candidate. */
-final class ElectionInventory implements ResourceKind {
+final class ElectionInventory implements ResourceKind, OwnedTargets {
 
     private static final String STEP_DOWN = "step-down";
 
@@ -97,6 +98,11 @@ final class ElectionInventory implements ResourceKind {
                 "token", token,
                 "since", Instant.ofEpochMilli(candidate.sinceMillis()).toString(),
                 "priority", candidate.priority());
+    }
+
+    @Override
+    public Optional<String> ownerOf(Action action) {
+        return topics.expectedValue(action, Succession.LEADER).map(StoredCandidate::owner);
     }
 
     /** Deletes the leader entry, which needs no help from the leader. */

@@ -7,6 +7,7 @@ import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.internal.recipe.inventory.NameSearch;
 import io.distsync.internal.recipe.inventory.NamedTopics;
+import io.distsync.internal.recipe.inventory.OwnedTargets;
 import io.distsync.internal.recipe.inventory.Parts;
 import io.distsync.internal.recipe.inventory.TopicContents;
 import io.distsync.internal.recipe.inventory.TopicContents.Item;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The locks that have a holder or a minimum hold. A minimum hold has a topic of its own, which outlives the holder. */
-final class LockInventory implements ResourceKind {
+final class LockInventory implements ResourceKind, OwnedTargets {
 
     private static final String MINIMUM_HOLD_WARNING =
             "The minimum hold ends now, so a scheduled task that has already run can run again on another node.";
@@ -96,6 +97,11 @@ final class LockInventory implements ResourceKind {
         String until = "".equals(marker.value()) ? null : marker.value(); // Earlier releases store no end.
         resource.detail("minimumHold", Parts.describe("key", marker.key(), "token", marker.token(), "until", until))
                 .offer(new Resource.Offer(StoredQueue.RELEASE, marker.key(), marker.token(), MINIMUM_HOLD_WARNING));
+    }
+
+    @Override
+    public Optional<String> ownerOf(Action action) {
+        return locks.expectedValue(action, action.target()).map(Contender::owner);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.admin.StaleActionException;
 import io.distsync.internal.recipe.inventory.NamedTopics;
+import io.distsync.internal.recipe.inventory.OwnedTargets;
 import io.distsync.internal.recipe.inventory.Parts;
 import io.distsync.internal.recipe.inventory.TopicContents;
 import io.distsync.internal.recipe.inventory.TopicContents.Item;
@@ -26,7 +27,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The services of the registry. The instances of a service are the parts of its resource. */
-final class InstanceInventory implements ResourceKind {
+final class InstanceInventory implements ResourceKind, OwnedTargets {
 
     private static final String OUT_OF_SERVICE = "out-of-service";
     private static final String IN_SERVICE = "in-service";
@@ -172,17 +173,27 @@ final class InstanceInventory implements ResourceKind {
                 : new Resource.Offer(IN_SERVICE, listed.id(), listed.token(), IN_SERVICE_WARNING);
     }
 
+    /** The id of an instance is random by default, so an operator knows the instance by its address. */
+    @Override
+    public Optional<String> ownerOf(Action action) {
+        return targetOf(action).map(listed -> address(listed.instance()));
+    }
+
+    private Optional<Listed> targetOf(Action action) {
+        String expected = FencingToken.parse(action.expected()).toString();
+        return instances(topics.read(action.id())).stream()
+                .filter(each ->
+                        each.id().equals(action.target()) && each.token().equals(expected))
+                .filter(each -> offer(each).name().equals(action.name()))
+                .findAny();
+    }
+
     @Override
     public void perform(Action action) {
         if (!Set.of(OUT_OF_SERVICE, IN_SERVICE).contains(action.name())) {
             throw action.unknown();
         }
-        String expected = FencingToken.parse(action.expected()).toString();
-        Listed listed = instances(topics.read(action.id())).stream()
-                .filter(each ->
-                        each.id().equals(action.target()) && each.token().equals(expected))
-                .filter(each -> offer(each).name().equals(action.name()))
-                .findAny()
+        Listed listed = targetOf(action)
                 .orElseThrow(() -> new StaleActionException(action, "the instance is gone or has changed"));
         topics.store().requireRoom(topics.topicName(action.id()));
         topics.commit(action, commit -> toggle(commit, listed));

@@ -6,6 +6,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.internal.recipe.inventory.NamedTopics;
+import io.distsync.internal.recipe.inventory.OwnedTargets;
 import io.distsync.internal.recipe.inventory.Parts;
 import io.distsync.internal.recipe.inventory.TopicContents;
 import io.distsync.internal.recipe.queue.Contender;
@@ -14,7 +15,7 @@ import io.distsync.internal.recipe.queue.StoredQueue;
 import java.util.Optional;
 
 /** The semaphores, including those whose permits are all free. */
-final class SemaphoreInventory implements ResourceKind {
+final class SemaphoreInventory implements ResourceKind, OwnedTargets {
 
     private final LeaseQueues queues;
     private final NamedTopics<Contender> topics;
@@ -55,6 +56,11 @@ final class SemaphoreInventory implements ResourceKind {
                     + " permits, but the semaphore has only " + capacity + ". All later requests wait behind it.");
         }
         return Optional.of(queue.addTo(resource, parts).build());
+    }
+
+    @Override
+    public Optional<String> ownerOf(Action action) {
+        return topics.expectedValue(action, action.target()).map(Contender::owner);
     }
 
     @Override

@@ -133,13 +133,22 @@ public final class NamedTopics<V> {
      * @throws StaleActionException if the entry is gone or has another token
      */
     public void delete(Action action, String key) {
-        FencingToken expected = FencingToken.parse(action.expected());
-        Version version = store.peek(topicName(action.id()), Selection.keys(key)).entries().stream()
+        Version version = expectedEntry(action, key)
                 .map(Entry::version)
-                .filter(stored -> FencingToken.of(stored).equals(expected))
-                .findAny()
                 .orElseThrow(() -> new StaleActionException(action, "the holder of this token is gone"));
         commit(action, commit -> commit.expect(key, version).delete(key));
+    }
+
+    /** Reads the value of an entry if it still has the token that the action expects. */
+    public Optional<V> expectedValue(Action action, String key) {
+        return expectedEntry(action, key).map(entry -> entry.payload().value(format.get()));
+    }
+
+    private Optional<Entry> expectedEntry(Action action, String key) {
+        FencingToken expected = FencingToken.parse(action.expected());
+        return store.peek(topicName(action.id()), Selection.keys(key)).entries().stream()
+                .filter(stored -> FencingToken.of(stored.version()).equals(expected))
+                .findAny();
     }
 
     /**
