@@ -2,6 +2,7 @@ package io.distsync.boot.autoconfigure.console;
 
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.internal.config.importing.ImportListener;
 import io.distsync.boot.internal.console.ConsolePaths;
 import io.distsync.boot.internal.console.PageFiles;
 import io.distsync.boot.internal.console.ServletSecurity;
@@ -15,9 +16,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ImportRuntimeHints;
-import org.springframework.core.env.Environment;
 
 /** Auto-configuration for the Actuator endpoint {@code syncconsole}. */
 @AutoConfiguration(after = SyncAutoConfiguration.class)
@@ -29,7 +30,10 @@ public final class SyncConsoleAutoConfiguration {
 
     @Bean
     @ConditionalOnAvailableEndpoint(exposure = EndpointExposure.WEB)
-    SyncConsoleEndpoint syncConsoleEndpoint(ObjectProvider<PathMappedEndpoints> endpoints, Environment environment) {
-        return new SyncConsoleEndpoint(new ConsolePaths(endpoints::getObject), environment);
+    SyncConsoleEndpoint syncConsoleEndpoint(ObjectProvider<PathMappedEndpoints> endpoints, ApplicationContext context) {
+        return new SyncConsoleEndpoint(
+                new ConsolePaths(endpoints::getObject),
+                context.getEnvironment(),
+                context.containsBean(ImportListener.BEAN_NAME));
     }
 }

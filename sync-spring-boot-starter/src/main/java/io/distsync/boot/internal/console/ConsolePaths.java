@@ -21,7 +21,7 @@ import org.springframework.util.function.SingletonSupplier;
 public final class ConsolePaths {
 
     private static final EndpointId CONSOLE = EndpointId.of(SyncConsoleEndpoint.ID);
-    private static final List<String> CALLED = List.of("syncadmin", "syncconfig", "syncbackup");
+    static final List<String> CALLED = List.of("syncadmin", "syncconfig", "syncbackup");
 
     /** The endpoints are resolved late, because the console is one of them. */
     private final SingletonSupplier<PathMappedEndpoints> endpoints;

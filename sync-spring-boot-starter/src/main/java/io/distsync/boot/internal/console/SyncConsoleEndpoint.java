@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -29,10 +30,13 @@ public final class SyncConsoleEndpoint {
 
     private final ConsolePaths paths;
     private final Environment environment;
+    private final MissingSettings missing;
 
-    public SyncConsoleEndpoint(ConsolePaths paths, Environment environment) {
+    /** @param importsConfig whether the application imports its configuration from the store */
+    public SyncConsoleEndpoint(ConsolePaths paths, Environment environment, boolean importsConfig) {
         this.paths = paths;
         this.environment = environment;
+        this.missing = new MissingSettings(environment, importsConfig);
     }
 
     ConsolePaths paths() {
@@ -69,6 +73,8 @@ public final class SyncConsoleEndpoint {
                 "endpoints",
                 paths.endpointsFromFiles(),
                 "writable",
-                paths.writableEndpoints());
+                paths.writableEndpoints(),
+                "missing",
+                ConsolePaths.CALLED.stream().collect(Collectors.toMap(id -> id, id -> missing.of(id, security))));
     }
 }

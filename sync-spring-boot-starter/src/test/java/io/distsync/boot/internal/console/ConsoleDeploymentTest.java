@@ -163,6 +163,9 @@ class ConsoleDeploymentTest {
         assertThat(session.header("X-Frame-Options")).isEqualTo("DENY");
         assertThat(session.json().at("/endpoints").propertyNames()).containsExactly("syncadmin", "syncconfig");
         assertThat(session.json().at("/writable").toString()).isEqualTo("[\"syncadmin\"]");
+        assertThat(session.json().at("/missing/syncconfig/reading")).isEmpty();
+        assertThat(session.json().at("/missing/syncconfig/changes").toString())
+                .contains("management.endpoint.syncconfig.access=unrestricted");
         assertThat(visitor.get(session.endpoint("syncadmin", ""), "application/json")
                         .body())
                 .contains("bells");
