@@ -146,8 +146,11 @@ class ConsoleBrowserTest {
             waiter.join().orElseThrow().close();
         }
         operator.open("?kind=audit");
-        assertThat(operator.text("tbody tr")).contains("olga", "<b>hangs</b>", "Applied");
+        assertThat(operator.text("tbody tr")).contains("olga", "<b>hangs</b>", "Applied", "shop@web-2");
         operator.looksAt("audit");
+        operator.click("main a.name");
+        operator.sees(".facts", "Ownershop@web-2");
+        assertThat(operator.text(".facts")).doesNotContain("Target");
     }
 
     @Test
@@ -266,6 +269,9 @@ class ConsoleBrowserTest {
     void unknownKindIsShownAndItsUnknownOutcomeIsNotRepeated() {
         operator.signIn("olga", link("parcels", "parcel-1"));
         assertThat(operator.text("main")).contains("Transit1 min 30 s", "9223372036854775807", "<b>north</b>");
+        assertThat(operator.text("main"))
+                .contains("9007199254740993.5", "12,346", "Scanned at 20")
+                .doesNotContain(Parcels.SCANNED);
 
         operator.click("[data-action=forward]");
         operator.confirm("late");
@@ -484,12 +490,21 @@ class ConsoleBrowserTest {
     /** Without sessions, Spring Security replaces the token in the cookie after every request. */
     @Test
     void actionsWorkWithBasicAuthenticationAndAMaskedCookieToken() {
-        try (ConfigurableApplicationContext third =
-                ConsoleNode.start("web-3", redis.port(), "test.csrf=cookie", "server.servlet.context-path=/third")) {
+        try (ConfigurableApplicationContext third = ConsoleNode.start(
+                "web-3",
+                redis.port(),
+                "test.csrf=cookie",
+                "server.servlet.context-path=/third",
+                "management.endpoint.syncbackup.access=none")) {
             Operator basic = new Operator(
                     browser, "http://olga:secret@localhost:" + portOf(third) + "/third/actuator/syncconsole");
 
             pauseAndResumeTheJob(basic);
+
+            basic.open("?page=backup"); // No other node has backups turned off.
+            assertThat(basic.text("main"))
+                    .contains("Backups are off. Set management.endpoint.syncbackup.access=unrestricted.")
+                    .doesNotContain("expos");
             browser.visit("about:blank");
         }
     }
@@ -507,6 +522,56 @@ class ConsoleBrowserTest {
                 .isEqualTo(List.of(
                         "The nodes run different releases: 0.1.0 (1 node), 0.2.0 (2 nodes).",
                         "The nodes of shop, profile prod, differ: version 6 (1 node), version 7 (1 node)."));
+    }
+
+    /** The script replaces the clock and the timer while it runs. No other code of the page runs meanwhile. */
+    @Test
+    void outageDoesNotDelayTheNextRound() {
+        operator.signIn("olga", "?kind=nodes");
+
+        Object pauses = browser.script("""
+                return import('/actuator/syncconsole/live.js').then(async ({ Poller, Reading }) => {
+                  const [realNow, realTimer, pauses] = [Date.now, setTimeout, []];
+                  let now = Date.now();
+                  [Date.now, window.setTimeout] = [() => now, (task, pause) => { pauses.push(pause); }];
+                  const quick = Array.from({ length: 11 }, () => new Reading(() => 1));
+                  const failing = new Reading(() => { now += 20_000; throw new Error(); });
+                  const poller = new Poller(() => [failing, ...quick]);
+                  await poller.refresh();
+                  await poller.refresh();
+                  const blocked = new Reading(() => { now += 30_000; });
+                  await new Poller(() => [blocked]).refresh();
+                  [Date.now, window.setTimeout] = [realNow, realTimer];
+                  return pauses;
+                });""");
+
+        assertThat(pauses)
+                .as("after a new failure, a lasting failure and a blocked read")
+                .isEqualTo(List.of(3_000L, 12_000L, 5_000L));
+    }
+
+    /** Updates are paused, so only the end of the outage can cause the last read. */
+    @Test
+    void screenIsReadAgainWhenTheStoreReturns() {
+        operator.signIn("olga", "?kind=parcels");
+        browser.click("pause");
+        one.getBean(Parcels.class).isBroken = true;
+        try {
+            browser.press("r");
+            operator.sees("main", "The depot is closed.");
+        } finally {
+            one.getBean(Parcels.class).isBroken = false;
+        }
+
+        browser.script("""
+                const modules = ['node', 'dom'].map((name) => import(`/actuator/syncconsole/${name}.js`));
+                return Promise.all(modules).then(([{ status }, { redraw }]) => {
+                  status.value.unreachableSince = new Date().toISOString();
+                  redraw();
+                  return status.refresh();
+                });""");
+
+        operator.sees("#freshness", "Paused");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.distsync.console;
 
 import static io.distsync.console.Operator.link;
+import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -289,13 +290,64 @@ class ConsoleOutcomesTest {
     }
 
     private void seesNeitherValuesNorActions() {
-        assertThat(operator.text("main")).contains("Values are hidden.").doesNotContain("requests");
+        assertThat(operator.text("main"))
+                .contains("Values are hidden. Your account needs one of the roles")
+                .doesNotContain("requests", "show-values");
         assertThat(browser.all("[data-action]")).isEmpty();
     }
 
     private void save(String value) {
         operator.paste("dialog textarea", value);
         operator.confirm("test");
+    }
+
+    @Test
+    void refusedEditKeepsItsTextAndReplacesANewerValueOnlyOnRequest() {
+        Topic<Limit> topic = Topic.of("contended", Limit.class);
+        SyncService service = one.getBean(SyncService.class);
+        service.send(topic, new Limit(1));
+        operator.signIn("olga", link("topics", "contended"));
+        operator.click("[data-action=edit]");
+
+        save("{\n\n  \"requests\": \"many\"\n}");
+        operator.sees("dialog", "The value has a wrong type or format in property 'requests', on line 3.");
+
+        service.send(topic, new Limit(4711));
+        save("{\"requests\": 2}");
+        operator.sees("dialog .outcome", "Newer value{\"requests\":4711}");
+        operator.looksAt("newer-value");
+        assertThat(browser.all("dialog :invalid[type=checkbox]")).hasSize(1);
+        operator.click("dialog [type=checkbox]");
+        operator.confirm("");
+
+        operator.sees("#messages", "Applied.");
+        assertThat(service.fetchLatest(topic).orElseThrow().value()).isEqualTo(new Limit(2));
+    }
+
+    @Test
+    void pausedJobShowsItsManualRunAndTheWaitingRequest() {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        SyncJobs jobs = other.getBean(SyncJobs.class);
+        jobs.schedule("stocktaking", JobSchedule.of("never", time -> null), run -> {
+            started.complete(null);
+            released.join();
+        });
+        try {
+            jobs.pause("stocktaking");
+            jobs.trigger("stocktaking");
+            assertThat(started).succeedsWithin(BOUND);
+            jobs.trigger("stocktaking");
+
+            operator.signIn("olga", link("jobs", "stocktaking@default"));
+            assertThat(operator.text("main")).contains("Next duePaused", "A requested run is waiting.");
+            assertThat(operator.text("tbody")).contains("Running", "On request");
+            operator.looksAt("requested");
+            operator.click("[data-action=run]");
+            operator.sees("dialog", "joins it");
+        } finally {
+            released.complete(null);
+        }
     }
 
     @Test
@@ -378,6 +430,7 @@ class ConsoleOutcomesTest {
         download(offset -> true, "The backup failed.");
         operator.open("");
         operator.sees(".finding", "The store has lost data");
+        assertThat(operator.text(".finding")).doesNotContainPattern("\\dT\\d");
         operator.looksAt("loss");
         operator.click(".finding a");
         operator.applies("acknowledge-loss");

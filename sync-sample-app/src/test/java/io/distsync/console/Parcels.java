@@ -6,6 +6,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.admin.ResourcePage;
 import io.distsync.admin.ResourceQuery;
 import io.distsync.error.RejectedException;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 final class Parcels implements ResourceKind {
 
     static final int COUNT = 25;
+    static final String SCANNED = "2020-06-15T12:00:00.123Z";
 
     private static final int PAGE = 4;
 
@@ -49,6 +51,9 @@ final class Parcels implements ResourceKind {
         return Resource.builder(id, id)
                 .detail("transitMillis", 90_000)
                 .detail("barcode", Long.MAX_VALUE)
+                .detail("insured", new BigDecimal("9007199254740993.5"))
+                .detail("grams", 12_345.678)
+                .detail("note", "Scanned at " + SCANNED + ".")
                 .detail("stops", List.of(Map.of("depot", "<b>north</b>")))
                 .offer(new Resource.Offer("forward", "", "1", "The parcel leaves the depot."))
                 .build();

@@ -5,12 +5,14 @@ import { send } from './api.js';
 import { confirm } from './dialog.js';
 import { h } from './dom.js';
 import { label, shorten, withLineEndsOf } from './format.js';
-import { compact, indent, syntaxError } from './json.js';
+import { indent, syntaxError } from './json.js';
 import { kindOf } from './kinds.js';
+import { partsOf } from './paging.js';
 import { facts } from './values.js';
 import { field, notice } from './widgets.js';
 
 const DESTRUCTIVE = /^(release|delete|remove|overwrite|clear|skip|step-down|out-of-service)$|loss$/;
+const SEARCH_FOR_ENTRY = { items: 500, requests: 8 };
 
 /** A forced action has no button. The dialog of the checked action offers it as a choice. */
 export function isForced(kind, offer) {
@@ -53,14 +55,13 @@ function ask(kind, resource, offer, part) {
         ? facts({ version: logged.version, value: logged.value, excerpt: logged.excerpt })
         : offer.arguments.map((name) => (name === 'value' ? editor.view : argumentField(name, resource))),
       saved && facts({ savedValue: saved.value, savedExcerpt: saved.excerpt }),
-      forced && h('label.choice', {},
-        h('input', { type: 'checkbox', onchange: ({ target }) => { chosen = target.checked ? forced : offer; } }),
-        h('span', {}, h('strong', {}, 'Overwrite whatever is there'), h('span.hint', {}, furtherWarning(forced, offer)))),
+      forced && choice('Overwrite whatever is there', furtherWarning(forced, offer),
+        { onchange: ({ target }) => { chosen = target.checked ? forced : offer; } }),
     ],
-    submit: (fields) => {
+    submit: async (fields) => {
       const problem = editor?.problem(fields.value);
       if (problem) return { outcome: 'not-applied', problems: [problem] };
-      return send(['syncadmin', kind], {
+      const result = await send(['syncadmin', kind], {
         target: offer.target,
         ...fields,
         ...(logged && { version: logged.version }),
@@ -69,8 +70,38 @@ function ask(kind, resource, offer, part) {
         action: chosen.name,
         expected: chosen.expected,
       });
+      const mayBeOvertaken = result.status === 409 && kind === 'topics' && ['edit', 'set'].includes(offer.name);
+      const newer = mayBeOvertaken && await newerEntry(resource, chosen);
+      return newer ? conflict(newer, () => { chosen = newer.offer; }) : result;
     },
   });
+}
+
+/** Reads the entry of an offer with the offer to edit it, if the entry has another version by now. */
+async function newerEntry({ id }, { target, expected }) {
+  const listing = partsOf('topics', id, target, target === '' ? { items: 1, requests: 1 } : SEARCH_FOR_ENTRY);
+  await listing.refresh();
+  const isEdit = (offer) => offer.name === 'edit' && offer.target === target && offer.expected !== expected;
+  const page = listing.value?.pages.find((each) => each?.actions.some(isEdit));
+  return page && { offer: page.actions.find(isEdit), value: page.details.items.find(({ key }) => key === target).value };
+}
+
+/** The form stays invalid until the operator accepts, so a repeated Enter cannot replace a value unseen. */
+function conflict({ value }, accept) {
+  return {
+    outcome: 'not-applied',
+    problems: ['The value has changed since you opened this dialog. Your text is kept.'],
+    remedy: [
+      facts({ newerValue: value }),
+      choice('Replace the newer value', value === undefined && 'The newer value is hidden.', { required: true, onchange: accept }),
+    ],
+  };
+}
+
+function choice(text, hint, attributes) {
+  return h('label.choice', {},
+    h('input', { type: 'checkbox', ...attributes }),
+    h('span', {}, h('strong', {}, text), h('span.hint', {}, hint)));
 }
 
 function furtherWarning(forced, offer) {
@@ -86,7 +117,10 @@ function textField(text, name) {
     h('input', { name, required: true, autofocus: true, autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false' }));
 }
 
-/** Edits the value as text, so that every digit of a number survives. `stored` is undefined if the value is hidden. */
+/**
+ * Edits the value as text, so that every digit of a number survives. The node receives the text as it is typed, so the positions in
+ * its messages fit. `stored` is undefined if the value is hidden.
+ */
 function valueEditor(stored) {
   const isJson = stored !== undefined && !syntaxError(stored);
   const text = isJson ? indent(stored) : stored;
@@ -99,6 +133,6 @@ function valueEditor(stored) {
       })),
     ],
     problem: (edited) => isJson && syntaxError(edited) && `The value is not valid JSON: ${syntaxError(edited)}`,
-    toStored: (edited) => (isJson ? compact(edited) : withLineEndsOf(stored, edited)),
+    toStored: (edited) => withLineEndsOf(stored, edited),
   };
 }

@@ -9,8 +9,8 @@ const MAX_WAIT_FOR_READS_MILLIS = 3_000;
 /** The URL of the page may contain a password, which `fetch` refuses. */
 const SESSION_URL = Object.assign(new URL('session', import.meta.url), { username: '', password: '' });
 
-/** The application, the user, the exposed and the writable endpoints, and the CSRF token. It has no endpoints at first. */
-export const session = { application: '', profiles: [], user: '', endpoints: null, writable: [], csrf: null };
+/** The application, the user, the exposed and the writable endpoints, their missing settings, and the CSRF token. It has no endpoints at first. */
+export const session = { application: '', profiles: [], user: '', endpoints: null, writable: [], missing: {}, csrf: null };
 
 /** The reason why a request failed. A status of 0 means that no response arrived, and 401 that the user must sign in. */
 class Failure extends Error {

@@ -1,13 +1,13 @@
 // Downloads a backup. The browser receives a file only after its checksums have proved it whole.
 
-import { get, isExposed, mayOnlyRead, post, session } from './api.js';
+import { get, mayOnlyRead, post, session } from './api.js';
 import { BackupCheck } from './backup-check.js';
 import { announce, confirm } from './dialog.js';
 import { h } from './dom.js';
 import { bytes, count, duration } from './format.js';
 import { Reading } from './live.js';
 import { facts, show, time } from './values.js';
-import { button, card, empty, heading, notExposed, notice, readOnlyNotice, sentence, table, whenRead } from './widgets.js';
+import { button, card, heading, notice, readOnlyNotice, sentence, settingNotice, table, whenRead } from './widgets.js';
 
 const TITLE = 'Backup';
 const KEEP_FILE_MILLIS = 600_000;
@@ -19,9 +19,9 @@ let running = null;
 addEventListener('beforeunload', (event) => running && event.preventDefault());
 
 export function backupScreen() {
-  if (!isExposed('syncbackup') || !session.writable.includes('syncbackup')) {
-    const access = ['Also set ', h('code', {}, 'management.endpoint.syncbackup.access=unrestricted'), '. A backup contains all values, so secure the endpoint first.'];
-    return { title: TITLE, readings: () => [], view: () => [heading(TITLE), notExposed('syncbackup', access)] };
+  if (!session.writable.includes('syncbackup')) {
+    const off = () => settingNotice('Backups are off.', 'syncbackup', 'changes', 'A backup contains all values, so secure the endpoint first.');
+    return { title: TITLE, readings: () => [], view: () => [heading(TITLE), off()] };
   }
   const node = new Reading(() => get(['syncbackup']));
   return {

@@ -9,15 +9,15 @@ import { Reading } from './live.js';
 import { go, href } from './route.js';
 import { facts, show, time, verbatim } from './values.js';
 import {
-  button, card, empty, field, filterBox, heading, notExposed, notice, pill, readOnlyNotice, sentence, settingNotice, table, whenRead,
+  button, card, empty, endpointOffNotice, field, filterBox, heading, hiddenValuesNotice, notice, pill, readOnlyNotice, sentence,
+  settingNotice, table, whenRead,
 } from './widgets.js';
 
 const TITLE = 'Configuration';
 
 export function configScreen(route) {
   if (!isExposed('syncconfig')) {
-    const needsImport = ['The application also needs ', h('code', {}, 'spring.config.import=sync:'), '.'];
-    return { title: TITLE, readings: () => [], view: () => [heading(TITLE), notExposed('syncconfig', needsImport)] };
+    return { title: TITLE, readings: () => [], view: () => [heading(TITLE), endpointOffNotice('syncconfig')] };
   }
   const profile = route.profile ?? 'default';
   const node = new Reading(() => get(['syncconfig']));
@@ -69,12 +69,11 @@ function nodeProblems({ problems, rejectedVersions, versions, lostVersions, igno
 }
 
 function notices({ current, shown }) {
-  const values = Object.values(shown.values);
   return [
     changesAreOn() && !isWritable(current.profile) && readOnlyNotice(),
-    !changesAreOn() && settingNotice('Changes are off.', 'management.endpoint.syncconfig.access=unrestricted', 'Secure the endpoint first.'),
-    values.length > 0 && values.every((value) => value === MASK)
-      && settingNotice('Values are hidden.', 'management.endpoint.syncconfig.show-values=when-authorized', 'Secrets stay masked.'),
+    !changesAreOn() && settingNotice('Changes are off.', 'syncconfig', 'changes', 'Secure the endpoint first.'),
+    Object.keys(shown.values).length > 0 && session.missing.syncconfig.values.length > 0
+      && hiddenValuesNotice('syncconfig', 'Secrets stay masked.'),
     shown.version !== current.version && notice('warn', `This is the earlier version ${shown.version}.`,
       h('a', { href: href({ page: 'config', profile: current.profile }) }, `Open the current version ${current.version}`)),
   ];

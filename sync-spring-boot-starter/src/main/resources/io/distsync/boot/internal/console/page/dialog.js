@@ -63,7 +63,8 @@ export function describeFailure({ outcome, status, problems }) {
 
 /**
  * Asks for a confirmation and a reason. `submit(fields)` receives the form's fields, `reason` and `actor`, and returns the result
- * of `send`. `done(result)` returns the notice for a stored change. After an unknown outcome, the dialog offers no second attempt.
+ * of `send`, which may have a view as its `remedy`. `done(result)` returns the notice for a stored change. After an unknown outcome,
+ * the dialog offers no second attempt.
  */
 export function confirm({ title, verb, isDestructive, content, submit, done }) {
   let isSending = false;
@@ -96,7 +97,7 @@ export function confirm({ title, verb, isDestructive, content, submit, done }) {
     content,
     field('Reason', text('reason', { autofocus: true })),
     !session.user && field('Your name (optional)', text('actor', { required: false, value: actor })),
-    h('div.outcome', { role: 'alert' }, failure && notice(...describeFailure(failure))),
+    h('div.outcome.stack', { role: 'alert' }, failure && [notice(...describeFailure(failure)), failure.remedy]),
     h('div.controls', {},
       h('button', { type: 'button', onclick: closeDialog }, failure || isSending ? 'Close' : 'Cancel'),
       failure?.outcome !== 'unknown'

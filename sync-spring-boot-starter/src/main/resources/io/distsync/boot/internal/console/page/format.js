@@ -1,12 +1,14 @@
 // Formats numbers, durations, times and the keys of details.
 
 const UNITS = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000], ['s', 1_000]];
+const DIGITS = { maximumFractionDigits: 0, maximumSignificantDigits: 4, roundingPriority: 'morePrecision' };
 const MAX_IGNORED_SKEW_MILLIS = 5_000;
 const LABELS = new Map(Object.entries({
   bytes: 'Size', holderCount: 'Holders', waiterCount: 'Waiters', candidateCount: 'Candidates', instanceCount: 'Instances', upCount: 'Up',
   shardCount: 'Shards', memberCount: 'Members', nodeCount: 'Nodes', runCount: 'Runs', runningCount: 'Running', lagEvents: 'Events behind',
   local: 'On this node', changes: 'Latest changes', expected: 'Expected token or version',
   'out-of-service': 'Take out of service', 'in-service': 'Put into service', create: 'Create an entry', set: 'Set the state',
+  missedPeriods: 'Missed due times',
   revert: 'Bring back', storedValue: 'Present value', storedExcerpt: 'Present excerpt', storedEntries: 'Present entries',
 }));
 
@@ -23,7 +25,7 @@ export function now() {
 }
 
 export function number(value) {
-  return typeof value === 'number' ? value.toLocaleString('en', { maximumSignificantDigits: Number.isInteger(value) ? 21 : 4 }) : value;
+  return typeof value === 'number' ? value.toLocaleString('en', DIGITS) : value;
 }
 
 export function count(amount, noun) {

@@ -2,9 +2,9 @@
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
-/** Parses a response. An integer that a number cannot hold becomes a string. */
+/** Parses a response. A number beyond 53 bits becomes a string. */
 export function parse(text) {
-  const isLarge = (token) => /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
+  const isLarge = (token) => Math.abs(Number(token)) > Number.MAX_SAFE_INTEGER;
   return JSON.parse(text.replace(TOKEN, (token) => (isLarge(token) ? `"${token}"` : token)));
 }
 
@@ -16,11 +16,6 @@ export function syntaxError(text) {
   } catch (error) {
     return error.message;
   }
-}
-
-/** Removes the white space between the tokens of valid JSON. */
-export function compact(text) {
-  return text.match(TOKEN).join('');
 }
 
 /** Indents valid JSON. Every token keeps its text. */

@@ -20,6 +20,7 @@ const holderNames = ({ holders = [], holderCount = holders.length }) => [
   holderCount > MAX_LISTED_HOLDERS && h('span.hint', {}, `and ${holderCount - MAX_LISTED_HOLDERS} more`),
 ];
 const withoutPermits = ({ permits, ...others }) => others;
+const nextDueOf = ({ paused, nextDue }) => (paused ? 'Paused' : nextDue);
 const versionsOf = ({ configVersions = {} }) =>
   Object.entries(configVersions).map(([profile, version]) => h('div', {}, verbatim(profile), `: ${version}`));
 
@@ -74,11 +75,16 @@ const KINDS = new Map(Object.entries({
   },
   jobs: {
     about: 'The scheduled jobs of all namespaces.',
-    columns: ['state', 'schedule', 'lastOutcome', 'nextDue'],
-    picture: timeline,
+    columns: ['state', 'schedule', 'lastOutcome', 'nextDue', 'requested'],
+    cells: { nextDue: (job) => show('nextDue', nextDueOf(job)) },
+    picture: (job) => [
+      job.details.requested && notice('idle', 'A requested run is waiting.', 'A further request joins it.'),
+      timeline(job),
+    ],
+    drawn: ['missedPeriodCount'],
     requests: /^run$/,
     rows: { runs: runRow },
-    facts: (job) => ({ ...job, shards: job.shards || null, overdueMillis: job.overdueMillis || null }),
+    facts: (job) => ({ ...job, nextDue: nextDueOf(job), shards: job.shards || null, overdueMillis: job.overdueMillis || null }),
   },
   projections: {
     about: 'The projections and event handlers.',
@@ -114,7 +120,8 @@ const KINDS = new Map(Object.entries({
   audit: {
     title: 'Audit trail',
     about: 'The latest actions of operators, newest first.',
-    columns: ['outcome', 'at', 'actor', 'kind', 'reason'],
+    columns: ['outcome', 'at', 'actor', 'kind', 'owner', 'reason'],
+    facts: (record) => (record.owner ? { ...record, target: null } : record),
   },
 }));
 

@@ -6,7 +6,7 @@ import { kindOf } from './kinds.js';
 import { resourcesOf } from './paging.js';
 import { href } from './route.js';
 import { show } from './values.js';
-import { card, empty, filterBox, heading, pager, sentence, table, whenRead } from './widgets.js';
+import { card, empty, filterBox, heading, pager, prose, sentence, table, whenRead } from './widgets.js';
 
 const STEP = { items: 50, requests: 8 };
 const MAX_GENERIC_COLUMNS = 6;
@@ -41,7 +41,7 @@ export function resourceTable(kind, resources) {
     {
       title: 'Name',
       role: 'name',
-      cell: (resource) => [linkTo(kind, resource), resource.problems.map((text) => h('p.problem', {}, sentence(text)))],
+      cell: (resource) => [linkTo(kind, resource), resource.problems.map((text) => h('p.problem', {}, prose(sentence(text))))],
     },
     ...columns.map((key) => ({ title: label(key), cell: ({ details }) => cellOf(key, details) })),
   ], resources, (resource) => resource.id);

@@ -15,7 +15,7 @@ import { overviewScreen } from './overview.js';
 import { resourceScreen } from './resource.js';
 import { currentRoute, onNavigation } from './route.js';
 import { searchScreen } from './search.js';
-import { empty, heading, notExposed } from './widgets.js';
+import { empty, endpointOffNotice, heading } from './widgets.js';
 
 const statusPoller = new Poller(() => [status]);
 let route = currentRoute();
@@ -25,12 +25,13 @@ let poller = null;
 /** The screen before the change of its filter. It stays until the new one has its data, so the filter's field keeps the focus. */
 let unfiltered = null;
 let kindsOfScreen;
+let wasCutOff = false;
 
 function chooseScreen() {
   const plain = (title, content) => ({ title, readings: () => [], view: () => [heading(title), content] });
   if (route.page === 'config') return configScreen(route);
   if (route.page === 'backup') return backupScreen(route);
-  if (!isExposed('syncadmin')) return plain('Inventory', notExposed('syncadmin'));
+  if (!isExposed('syncadmin')) return plain('Inventory', endpointOffNotice('syncadmin'));
   if (route.page === 'search') return searchScreen(route);
   if (route.kind === undefined) return overviewScreen(route);
   if (!status.value.kinds.includes(route.kind)) return plain('Not found', empty(`This node has no kind named “${route.kind}”.`));
@@ -65,7 +66,15 @@ function togglePause() {
   else refresh();
 }
 
+/** The failures on the screen are outdated as soon as the node or its store is back. */
+function refreshAfterOutage() {
+  const isCutOff = Boolean(status.failure || status.value?.unreachableSince);
+  if (wasCutOff && !isCutOff) poller?.refresh();
+  wasCutOff = isCutOff;
+}
+
 onRedraw(() => {
+  refreshAfterOutage();
   if (status.value && String(status.value.kinds) !== kindsOfScreen) openScreen();
   if (screen?.readings().every(({ time, failure }) => time || failure)) unfiltered = null;
   document.title = [screen?.title, deployment(), 'distsync console'].filter(Boolean).join(' · ');

@@ -9,7 +9,7 @@ import { status } from './node.js';
 import { resourcesOf } from './paging.js';
 import { href } from './route.js';
 import { facts } from './values.js';
-import { card, empty, heading, pill, sentence, settingNotice, whenRead } from './widgets.js';
+import { actionsOffNotice, card, empty, heading, hiddenValuesNotice, pill, prose, sentence, whenRead } from './widgets.js';
 
 const STEP = { items: 100, requests: 3 };
 const LATEST_ACTIONS = { items: 5, requests: 1 };
@@ -70,7 +70,7 @@ function verdict(findings, checks) {
     h('h2', { id: 'verdict' }, headline),
     h('p', {}, `Checked: the health of this node, and ${count(checked, 'resource')} of the cluster.`,
       pending.length > 0 && ` Not yet read: ${titles(pending)}.`),
-    failed.length > 0 && h('p', {}, `Could not be read: ${titles(failed)}. `, sentence(failed[0].listing.failure.message)),
+    failed.length > 0 && h('p', {}, `Could not be read: ${titles(failed)}. `, prose(sentence(failed[0].listing.failure.message))),
     partial.length > 0 && h('p', {}, `Checked only in part: ${titles(partial)}. `,
       h('button', { type: 'button', onclick: () => checkFurther(partial) }, partial.some(({ listing }) => listing.isExtending) ? 'Reading…' : 'Check more')));
 }
@@ -84,7 +84,7 @@ function findingRow({ level, kind, subject, text, route, details }) {
     pill(level, kind ? kindOf(kind).title : { bad: 'Down', warn: 'Warning' }[level]),
     h('div', {},
       route ? h('a.name', { href: href(route) }, subject) : h('strong', {}, subject),
-      h('p', {}, sentence(text)),
+      h('p', {}, prose(sentence(text))),
       details && h('details', {}, h('summary.hint', {}, 'Details'), facts(details))));
 }
 
@@ -106,8 +106,5 @@ function thisNode({ node, mode, release, details }) {
 }
 
 function settings({ actionsAllowed, valuesShown }) {
-  return [
-    !actionsAllowed && settingNotice('Actions are off.', 'management.endpoint.syncadmin.access=unrestricted', 'Secure the endpoint first.'),
-    !valuesShown && settingNotice('Values are hidden.', 'management.endpoint.syncadmin.show-values=when-authorized'),
-  ];
+  return [!actionsAllowed && actionsOffNotice(), !valuesShown && hiddenValuesNotice('syncadmin')];
 }

@@ -9,7 +9,9 @@ import { status } from './node.js';
 import { idOfPart, partsOf } from './paging.js';
 import { href } from './route.js';
 import { facts, isRecord, show } from './values.js';
-import { card, empty, filterBox, heading, notice, pager, readOnlyNotice, sentence, settingNotice, table, whenRead } from './widgets.js';
+import {
+  actionsOffNotice, card, empty, filterBox, heading, hiddenValuesNotice, notice, pager, readOnlyNotice, sentence, table, whenRead,
+} from './widgets.js';
 
 const STEP = { items: 50, requests: 8 };
 
@@ -87,8 +89,7 @@ function present(route, listing) {
     isLong && h('div.toolbar', {}, filterBox(route, 'Filter the rows')),
     parts,
     isLong && pager(listing),
-    !status.value.actionsAllowed && route.kind !== 'audit'
-      && settingNotice('Actions are off.', 'management.endpoint.syncadmin.access=unrestricted', 'Secure the endpoint first.'),
+    !status.value.actionsAllowed && route.kind !== 'audit' && actionsOffNotice(),
   ];
 }
 
@@ -146,8 +147,7 @@ function log(route, resource, reversals) {
 function entries(route, listing, { items, owner }, buttonsOf) {
   const hiddenValues = owner
     ? notice('idle', 'This topic belongs to a recipe.', 'Its values are hidden, and only the actions of the recipe change it.')
-    : !status.value.valuesShown && settingNotice('Values are hidden.', 'management.endpoint.syncadmin.show-values=when-authorized',
-      'If the endpoint has roles, your account needs one of them.');
+    : !status.value.valuesShown && hiddenValuesNotice('syncadmin');
   const toolbar = h('div.toolbar', {}, hiddenValues, filterBox(route, 'Filter by key'));
   if (route.changes) {
     return card('Present entries of these changes', toolbar, items.length > 0 ? partTable(items, buttonsOf) : empty('There are none.'));

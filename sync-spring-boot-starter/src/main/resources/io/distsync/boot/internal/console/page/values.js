@@ -3,17 +3,17 @@
 import { h } from './dom.js';
 import { bytes, clockTime, duration, label, number, relativeTime, shorten } from './format.js';
 import { indent, syntaxError } from './json.js';
-import { pill } from './widgets.js';
+import { pill, prose } from './widgets.js';
 
 const INSTANT = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?Z$/;
 const STATUS_KEY = /^(state|status|role|level|feed)$|outcome$/i;
-const VERBATIM_KEY = /^(key|id|name|owner|node|host|address|target|expected|token|version|head|schedule|resource|store|type|release)$/;
+const VERBATIM_KEY = /^(key|id|name|owner|node|host|address|target|expected|token|version|head|schedule|resource|store|type|release)$|[eE]xcerpt$/;
 const MAX_INLINE_LENGTH = 100;
 
 const LEVELS = [
   ['good', /^(up|succeeded|applied|completed|current|running|leader|live|healthy|caught.up)$/i],
   ['bad', /^(down|failed|lost|unreachable|timed.out|stuck|stalled)$/i],
-  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|missing|differs)$/i],
+  ['warn', /^(degraded|unknown|paused|stopped|orphaned|not.applied|out.of.service|retrying|interrupted|cancelled|lagging|stale|missing|missed|differs)$/i],
 ];
 
 export function levelOf(status) {
@@ -49,10 +49,11 @@ export function show(key, value) {
     if (key.endsWith('Millis')) return duration(value);
     return /bytes$/i.test(key) ? h('span.amount', {}, bytes(value)) : number(value);
   }
-  if (/^(value|(initial|saved|stored)Value)$/.test(key)) return stored(value);
+  if (/^(value|(initial|saved|stored|newer)Value)$/.test(key)) return stored(value);
+  if (key === 'expected' && INSTANT.test(value)) return time(value); // The version of a loss is its time.
   if (VERBATIM_KEY.test(key)) return value && verbatim(value);
   if (STATUS_KEY.test(key)) return pill(levelOf(value), label(value));
-  return INSTANT.test(value) ? time(value) : value;
+  return INSTANT.test(value) ? time(value) : prose(value);
 }
 
 /** Shows the entries of an object. The keys of a nested object may be names from users, so those keep their text. */

@@ -1,10 +1,22 @@
 // The building blocks of the screens.
 
+import { session } from './api.js';
 import { h } from './dom.js';
-import { count, relativeTime, now } from './format.js';
+import { clockTime, count, relativeTime, now } from './format.js';
 import { refine } from './route.js';
 
 const FILTER_DELAY_MILLIS = 300;
+
+/** A time among words. One in quotes or inside a word may be a name. */
+const INSTANT_IN_TEXT = /(?<=[\s(])(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?Z)(?=$|[\s.,;:)])/;
+
+/** Passes every second part of a text that a pattern has split through a view. */
+const alternate = (parts, view) => parts.map((part, index) => (index % 2 === 0 ? part : view(part)));
+
+/** Shows a text of the server with its times in the operator's zone. */
+export function prose(text) {
+  return alternate(text.split(INSTANT_IN_TEXT), (instant) => h('time', { datetime: instant, title: instant }, clockTime(instant)));
+}
 
 /** A status. The level is `good`, `warn`, `bad` or `idle`. The text carries the meaning, and the colour only supports it. */
 export function pill(level, text) {
@@ -12,21 +24,30 @@ export function pill(level, text) {
 }
 
 export function notice(level, title, ...content) {
-  return h('div.notice', { key: title, 'data-level': level }, h('strong', {}, title), ' ', content);
+  return h('div.notice', { key: title, 'data-level': level },
+    h('strong', {}, prose(title)), ' ', content.map((part) => (typeof part === 'string' ? prose(part) : part)));
 }
 
-/** A notice that names the property that turns a feature on. */
-export function settingNotice(title, property, ...more) {
-  return notice('idle', title, 'Set ', h('code', {}, property), '. ', more);
+/** A notice with the steps that turn on a feature of an endpoint. The feature is `reading`, `changes` or `values`. */
+export function settingNotice(title, endpoint, feature, ...more) {
+  const steps = session.missing[endpoint][feature].join(' ') || 'The code of the application turns this off.';
+  return notice('idle', title, alternate(steps.split('`'), (property) => h('code', {}, property)), ' ', more);
+}
+
+export function actionsOffNotice() {
+  return settingNotice('Actions are off.', 'syncadmin', 'changes', 'Secure the endpoint first.');
+}
+
+export function hiddenValuesNotice(endpoint, ...more) {
+  return settingNotice('Values are hidden.', endpoint, 'values', more);
 }
 
 export function readOnlyNotice() {
   return notice('idle', 'Your account may only read here.', 'The security rules of the application would refuse a change.');
 }
 
-export function notExposed(endpoint, ...more) {
-  return notice('warn', `The endpoint ${endpoint} is not exposed.`,
-    `Add ${endpoint} to `, h('code', {}, 'management.endpoints.web.exposure.include'), '. ', more);
+export function endpointOffNotice(endpoint) {
+  return settingNotice(`The endpoint ${endpoint} is off.`, endpoint, 'reading');
 }
 
 export function heading(title, subtitle, ...controls) {
