@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import io.distsync.admin.internal.TopicInventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 

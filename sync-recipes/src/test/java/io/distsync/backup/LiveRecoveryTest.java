@@ -13,7 +13,7 @@ import io.distsync.admin.Action;
 import io.distsync.admin.KindUnderTest;
 import io.distsync.admin.Resource;
 import io.distsync.admin.ResourceQuery;
-import io.distsync.admin.TopicInventory;
+import io.distsync.admin.internal.TopicInventory;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;

@@ -1,5 +1,6 @@
 package io.distsync.admin;
 
+import io.distsync.admin.internal.TopicInventory;
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
 import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;

@@ -2,7 +2,7 @@ package io.distsync.boot.autoconfigure.admin;
 
 import io.distsync.admin.ResourceKind;
 import io.distsync.admin.SyncAdmin;
-import io.distsync.admin.TopicInventory;
+import io.distsync.admin.internal.TopicInventory;
 import io.distsync.backup.SyncBackups;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;

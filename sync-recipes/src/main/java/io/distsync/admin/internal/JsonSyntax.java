@@ -1,4 +1,4 @@
-package io.distsync.admin;
+package io.distsync.admin.internal;
 
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;

@@ -1,4 +1,4 @@
-package io.distsync.admin;
+package io.distsync.admin.internal;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.History;

@@ -1,5 +1,7 @@
-package io.distsync.admin;
+package io.distsync.admin.internal;
 
+import io.distsync.admin.KindUnderTest;
+import io.distsync.admin.internal.TopicInventory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;

@@ -1,5 +1,8 @@
-package io.distsync.admin;
+package io.distsync.admin.internal;
 
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.Action;
+import io.distsync.admin.internal.TopicInventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 

@@ -1,5 +1,9 @@
-package io.distsync.admin;
+package io.distsync.admin.internal;
 
+import io.distsync.admin.KindUnderTest;
+import io.distsync.admin.Resource;
+import io.distsync.admin.Action;
+import io.distsync.admin.internal.TopicInventory;
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
 import static org.assertj.core.api.Assertions.assertThat;
