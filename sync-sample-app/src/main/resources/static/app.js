@@ -3,7 +3,7 @@
 // Text from the state is always inserted with textContent, never as markup.
 
 import { followState } from './distsync/follow.js';
-import { $, create, integers, parse, pill, problemOf, request, setText } from './panels/panel.js';
+import { $, create, integers, parse, pill, problemOf, request, setText, showNumber } from './panels/panel.js';
 
 const MAX_ROWS = 60;
 const MAX_TRACKED_CHANGES = 3000;
@@ -27,13 +27,6 @@ function parseWholeNumber(text) {
   const plain = text.normalize('NFKC').trim().replace('\u2212', '-'); // accepts full-width digits and the Unicode minus
   const match = /^([+-]?)(\d+|\d{1,3}([, _'’])(?:\d{2,3}\3)*\d{3})$/.exec(plain);
   return match && BigInt(match[2].replace(/\D/g, '')) * (match[1] === '-' ? -1n : 1n);
-}
-
-/** Shows a number that wraps only between digit groups. */
-function showNumber(element, value, sign = '') {
-  const groups = (sign + integers.format(value)).split(',');
-  element.replaceChildren(...groups.flatMap((group, index) =>
-    index === groups.length - 1 ? [group] : [`${group},`, document.createElement('wbr')]));
 }
 
 const keyOf = (view) => `${view.epoch}-${view.version}`;

@@ -1,6 +1,6 @@
 // Shows each node as that node reports itself. The rows are the calls of the @SyncListener method in its ChangeLog.
 
-import { $, create, integers, parse, pill, problemOf, request, row, setText, statusLine } from './panel.js';
+import { $, create, integers, parse, pill, problemOf, request, row, setText, showNumber, statusLine } from './panel.js';
 
 const BURST = 100;
 const ROWS = 4;
@@ -146,7 +146,11 @@ function drawNode(node) {
   } else {
     parts.link.removeAttribute('href');
   }
-  setText(parts.counter, view?.state ? integers.format(view.state.value.counter) : '–');
+  if (view?.state) {
+    showNumber(parts.counter, view.state.value.counter);
+  } else {
+    setText(parts.counter, '–');
+  }
   setText(parts.power, hasEnded(node) ? 'Start' : 'Stop');
   enable(parts.increment, isRunning(node));
   enable(parts.power, isRunning(node) || hasEnded(node));

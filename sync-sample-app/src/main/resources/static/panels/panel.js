@@ -110,6 +110,13 @@ export function setText(element, text) {
   }
 }
 
+/** Shows a number that wraps only between digit groups. */
+export function showNumber(element, value, sign = '') {
+  const groups = (sign + integers.format(value)).split(',');
+  element.replaceChildren(...groups.flatMap((group, index) =>
+    index === groups.length - 1 ? [group] : [`${group},`, document.createElement('wbr')]));
+}
+
 export function pill(element, text, level) {
   setText(element, text);
   element.dataset.level = level;

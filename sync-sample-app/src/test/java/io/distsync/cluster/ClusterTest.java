@@ -44,6 +44,8 @@ class ClusterTest {
                 List<String> running =
                         NODES.stream().filter(node -> !node.equals(stopped)).toList();
                 assertLargeNumberIsExact(visitor, running);
+                assertThat(browser.clippedTexts("td")).isEmpty();
+                assertThat(browser.wrappedTexts(".number")).isEmpty();
                 visitor.assertFitsAPhone();
                 assertThat(browser.consoleWarnings()).isEmpty();
                 assertFailedBurstIsCounted(browser, visitor, running);
