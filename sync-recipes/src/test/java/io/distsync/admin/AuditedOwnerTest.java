@@ -83,7 +83,8 @@ class AuditedOwnerTest {
         try (SyncLocks locks = SyncLocks.builder(service).owner(OWNER).build();
                 LockGrant holder = locks.tryLock("x", BOUND).orElseThrow()) {
             SyncAdmin admin = SyncAdmin.create(service, List.of(locks.inventory()));
-            String key = new KindUnderTest(locks.inventory()).offered("x", "release").target();
+            String key =
+                    new KindUnderTest(locks.inventory()).offered("x", "release").target();
 
             for (String token : List.of(holder.token() + "0", "malformed")) {
                 Action action = new Action("locks", "x", "release", key, token, Map.of());
@@ -105,7 +106,8 @@ class AuditedOwnerTest {
 
         admin.perform(new KindUnderTest(kind).offered("x", verb), "ada", "");
 
-        assertThat(admin.list("audit", ResourceQuery.defaults().withFilter(owner)).resources())
+        assertThat(admin.list("audit", ResourceQuery.defaults().withFilter(owner))
+                        .resources())
                 .first()
                 .satisfies(record -> assertThat(record.details())
                         .containsEntry("action", verb)

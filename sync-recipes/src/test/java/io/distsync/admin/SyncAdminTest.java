@@ -1,11 +1,11 @@
 package io.distsync.admin;
 
-import io.distsync.admin.internal.TopicInventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.admin.internal.TopicInventory;
 import io.distsync.backend.Commit;
 import io.distsync.backend.CommitResult;
 import io.distsync.backend.ForwardingSyncBackend;

@@ -225,7 +225,8 @@ class ClusterTest {
             {"detail": "No reply.", "outcome": "partly-applied", "applied": 54}
             """);
         visitor.clicks("burst");
-        visitor.sees("message", "The nodes confirmed 154 of 200 updates.\nPartly applied on node " + second + ": No reply.");
+        visitor.sees(
+                "message", "The nodes confirmed 154 of 200 updates.\nPartly applied on node " + second + ": No reply.");
 
         browser.disconnect(first + "/burst");
         visitor.clicks("burst");

@@ -1,6 +1,5 @@
 package io.distsync.admin;
 
-import io.distsync.admin.internal.TopicInventory;
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
 import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
@@ -20,6 +19,7 @@ import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
 import io.distsync.SyncMap;
 import io.distsync.Topic;
+import io.distsync.admin.internal.TopicInventory;
 import io.distsync.backend.Check;
 import io.distsync.backend.History;
 import io.distsync.backend.Mutation;

@@ -1,17 +1,17 @@
 package io.distsync.benchmarks.fleet;
 
-import java.util.function.BiConsumer;
-import java.time.Duration;
 import io.distsync.benchmarks.keys.SharedMap;
 import io.distsync.benchmarks.runner.Arrivals;
 import io.distsync.benchmarks.runner.Checks;
 import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Trial;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -132,17 +132,21 @@ public final class MapWorkloads {
         return new Workload<>(name, title, Metric.RATE, (fleet, node) -> {
             List<SharedMap> maps = fleet.each(node);
             return Workload.rate(
-                    fleet, onRandomEntries(maps, entries, SharedMap::increment), threads, updates -> verify(maps.get(0), entries, updates));
+                    fleet,
+                    onRandomEntries(maps, entries, SharedMap::increment),
+                    threads,
+                    updates -> verify(maps.get(0), entries, updates));
         });
     }
 
     /** Fills the map, and returns for each node the update of a random entry. */
-    private static Stream<Runnable> onRandomEntries(List<SharedMap> maps, int entries, BiConsumer<SharedMap, String> update) {
+    private static Stream<Runnable> onRandomEntries(
+            List<SharedMap> maps, int entries, BiConsumer<SharedMap, String> update) {
         List<String> keys = fill(maps.get(0), entries);
         maps.forEach(SharedMap::preload);
         return maps.stream()
-                .map(map ->
-                        () -> update.accept(map, keys.get(ThreadLocalRandom.current().nextInt(entries))));
+                .map(map -> () ->
+                        update.accept(map, keys.get(ThreadLocalRandom.current().nextInt(entries))));
     }
 
     /** Creates the entries, and returns their keys. */

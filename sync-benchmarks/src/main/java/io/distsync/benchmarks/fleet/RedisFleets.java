@@ -28,13 +28,13 @@ public final class RedisFleets {
             new Mode.Peer<>(ServiceMap.WITH_REPLICA, fleet -> ServiceMap.replicated(services(fleet)));
 
     private static final Mode.Peer<Supplier<SharedMap>> COMPUTING =
- new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing);
+            new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing);
 
     private static final Mode.Peer<Supplier<SharedMap>> REPLACING =
- new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing);
+            new Mode.Peer<>("Redisson, `RMap.replace`", RedissonMap::replacing);
 
     private static final Mode.Peer<Supplier<SharedMap>> CACHED =
- new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached);
+            new Mode.Peer<>("Redisson, `RLocalCachedMap`", RedissonMap::cached);
 
     private RedisFleets() {}
 
@@ -76,7 +76,9 @@ public final class RedisFleets {
         List<Mode.Peer<Supplier<SharedMap>>> peers = List.of(
                 REPLICATED,
                 new Mode.Peer<>("distsync, `functionsOnAnyThread`", fleet -> ServiceMap.onAnyThread(services(fleet))),
-COMPUTING, REPLACING, CACHED,
+                COMPUTING,
+                REPLACING,
+                CACHED,
                 new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start),
                 new Mode.Peer<>("Hazelcast, `IMap.compute`", HazelcastMap::computing),
                 COMPARE_AND_SET,
@@ -86,7 +88,11 @@ COMPUTING, REPLACING, CACHED,
                 mode.compare(MapWorkloads.singleThread(), 1, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.hotKey(), 3, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, peers),
-                mode.compare(MapWorkloads.slowFunctions(), 3, RedisFleets::maps, List.of(REPLICATED, COMPUTING, REPLACING, CACHED)),
+                mode.compare(
+                        MapWorkloads.slowFunctions(),
+                        3,
+                        RedisFleets::maps,
+                        List.of(REPLICATED, COMPUTING, REPLACING, CACHED)),
                 mode.compare(MapWorkloads.listener(), 1, RedisFleets::maps, peers),
                 mode.compare(
                         MapWorkloads.putAll(),

@@ -34,9 +34,9 @@ public abstract class RedissonMap implements SharedMap {
             @Override
             public void increment(String key, Runnable work) {
                 publish(stored.compute(key, (same, json) -> {
-work.run();
-return SharedMap.next(json);
-}));
+                    work.run();
+                    return SharedMap.next(json);
+                }));
             }
         });
     }

@@ -1,8 +1,8 @@
 package io.distsync.benchmarks.page;
 
-import io.distsync.benchmarks.runner.Figures;
 import io.distsync.benchmarks.map.MapFigures;
 import io.distsync.benchmarks.runner.Checks;
+import io.distsync.benchmarks.runner.Figures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -120,7 +120,12 @@ public final class FiguresPage {
         fill(PERFORMANCE, "slow functions", MapTable.HEADER, MapTable.rows(slowFunctions));
         fill(PERFORMANCE, "transfers", MapTable.HEADER, bothStores.flatMap(MapTable::rows));
         List<Figures> summary = List.of(
-                table.singleThread(), table.hotKey(), table.randomKeys(), slowFunctions, transfers.get(1), table.listener());
+                table.singleThread(),
+                table.hotKey(),
+                table.randomKeys(),
+                slowFunctions,
+                transfers.get(1),
+                table.listener());
         for (ReadmeTable readme : ReadmeTable.LANGUAGES) {
             fill(readme.file(), "libraries", readme.header(), readme.rows(summary));
         }

@@ -1,12 +1,13 @@
 package io.distsync.benchmarks.page;
 
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Comparator;
 import io.distsync.benchmarks.runner.Figures;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /**
  * The table of a README. Each workload has distsync, the best library that runs the update in the application, and the best script.
  *
@@ -26,12 +27,13 @@ record ReadmeTable(Path file, String header, List<String> workloads) {
 
     /** @param figures one for each of the workloads */
     Stream<String> rows(List<Figures> figures) {
-        return IntStream.range(0, workloads.size()).mapToObj(row -> "| %s | %s | %s | %s |"
-                .formatted(
-                        workloads.get(row),
-                        figures.get(row).median(0),
-                        best(figures.get(row), ReadmeTable::isLibrary),
-                        best(figures.get(row), name -> name.startsWith("Lua"))));
+        return IntStream.range(0, workloads.size())
+                .mapToObj(row -> "| %s | %s | %s | %s |"
+                        .formatted(
+                                workloads.get(row),
+                                figures.get(row).median(0),
+                                best(figures.get(row), ReadmeTable::isLibrary),
+                                best(figures.get(row), name -> name.startsWith("Lua"))));
     }
 
     private static boolean isLibrary(String name) {
@@ -42,7 +44,8 @@ record ReadmeTable(Path file, String header, List<String> workloads) {
     private static String best(Figures figures, Predicate<String> names) {
         return IntStream.range(MapTable.FIRST_PEER, figures.values().size())
                 .boxed()
-                .filter(peer -> names.test(figures.comparison().contenders().get(peer).name()))
+                .filter(peer ->
+                        names.test(figures.comparison().contenders().get(peer).name()))
                 .max(Comparator.comparingDouble(peer -> LibraryTable.speed(figures, peer)))
                 .map(figures::median)
                 .orElse("");

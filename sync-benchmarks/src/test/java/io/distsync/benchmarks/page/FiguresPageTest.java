@@ -1,6 +1,5 @@
 package io.distsync.benchmarks.page;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.distsync.benchmarks.runner.Metric;
 import io.distsync.benchmarks.runner.Timeline;
 import io.distsync.benchmarks.runner.Trial;
 import java.io.StringReader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

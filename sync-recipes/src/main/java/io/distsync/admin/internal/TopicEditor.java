@@ -1,9 +1,8 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.StaleActionException;
-import io.distsync.admin.Resource;
 import io.distsync.admin.Action;
-import io.distsync.admin.internal.LogReader;
+import io.distsync.admin.Resource;
+import io.distsync.admin.StaleActionException;
 import io.distsync.backend.Check;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;

@@ -1,18 +1,15 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.ResourceQuery;
-import io.distsync.admin.ResourcePage;
-import io.distsync.admin.ResourceKind;
-import io.distsync.admin.Resource;
-import io.distsync.admin.Action;
-import io.distsync.admin.internal.ValueRules;
-import io.distsync.admin.internal.TopicEditor;
-import io.distsync.admin.internal.LogReader;
 import static io.distsync.internal.service.OwnerDeclarations.ownerOf;
 
 import io.distsync.SyncService;
 import io.distsync.SyncStatus;
 import io.distsync.Topic;
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.ResourcePage;
+import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.Change;
 import io.distsync.backend.Entry;
 import io.distsync.backend.Selection;

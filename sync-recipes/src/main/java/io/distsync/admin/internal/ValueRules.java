@@ -1,6 +1,5 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.internal.JsonSyntax;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,13 +1,12 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.ResourceKind;
-import io.distsync.admin.Action;
-import io.distsync.admin.internal.TopicInventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.admin.Action;
+import io.distsync.admin.ResourceKind;
 import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.util.Map;

@@ -1,9 +1,5 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.KindUnderTest;
-import io.distsync.admin.Resource;
-import io.distsync.admin.Action;
-import io.distsync.admin.internal.TopicInventory;
 import static io.distsync.admin.KindUnderTest.column;
 import static io.distsync.admin.KindUnderTest.verbs;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.admin.Action;
+import io.distsync.admin.KindUnderTest;
+import io.distsync.admin.Resource;
 import io.distsync.backend.SyncBackend;
 import java.time.DayOfWeek;
 import org.junit.jupiter.api.AfterEach;

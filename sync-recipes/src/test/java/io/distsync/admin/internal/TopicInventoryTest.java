@@ -1,7 +1,5 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.KindUnderTest;
-import io.distsync.admin.internal.TopicInventory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -11,6 +9,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
+import io.distsync.admin.KindUnderTest;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.context.TopicPriority;
 import io.distsync.internal.service.OwnerDeclarations;

@@ -1,6 +1,5 @@
 package io.distsync.admin.internal;
 
-import io.distsync.admin.internal.ValueRules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -37,6 +37,7 @@ class JobPanelTest extends AbstractPanelTest {
     }
 
     private static void awaitAttempt(int number) {
-        browser.await(driver -> browser.text("job-attempt").matches("Attempt " + number + " .* on tester \\(this node\\)\\."));
+        browser.await(driver ->
+                browser.text("job-attempt").matches("Attempt " + number + " .* on tester \\(this node\\)\\."));
     }
 }

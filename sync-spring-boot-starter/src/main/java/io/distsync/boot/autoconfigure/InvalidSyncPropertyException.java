@@ -1,6 +1,5 @@
 package io.distsync.boot.autoconfigure;
 
-import io.distsync.internal.message.Text;
 import java.time.Duration;
 
 /** Thrown when a {@code sync.*} property has an invalid value. */

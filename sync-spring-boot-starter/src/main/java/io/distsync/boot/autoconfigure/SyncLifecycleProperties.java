@@ -32,8 +32,7 @@ public record SyncLifecycleProperties(
     public SyncLifecycleProperties {
         checkRange("sync.lifecycle.readiness-timeout", readinessTimeout, Duration.ZERO, MAX_TIMEOUT);
         checkRange("sync.lifecycle.shutdown-timeout", shutdownTimeout, Duration.ofSeconds(5), MAX_TIMEOUT);
-        checkRange(
-                "sync.lifecycle.load-stall-timeout", loadStallTimeout, Duration.ZERO, Duration.ofDays(1));
+        checkRange("sync.lifecycle.load-stall-timeout", loadStallTimeout, Duration.ZERO, Duration.ofDays(1));
         checkRange("sync.lifecycle.load-wait", loadWait, Duration.ZERO, Duration.ofDays(1));
     }
 }

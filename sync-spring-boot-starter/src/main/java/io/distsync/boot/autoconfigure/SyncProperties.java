@@ -1,7 +1,7 @@
 package io.distsync.boot.autoconfigure;
 
-import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.format;
 import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.format;
 
 import io.distsync.internal.recipe.lease.LeaseKeeper;
 import io.distsync.version.Limits;

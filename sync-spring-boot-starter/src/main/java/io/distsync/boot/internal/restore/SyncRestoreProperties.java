@@ -1,8 +1,8 @@
 package io.distsync.boot.internal.restore;
 
 import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
+
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
-import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.version.Limits;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

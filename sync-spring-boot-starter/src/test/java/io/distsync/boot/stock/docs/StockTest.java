@@ -1,10 +1,10 @@
 package io.distsync.boot.stock.docs;
 
-import static org.assertj.core.api.Assertions.entry;
-import io.distsync.SyncMap;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
@@ -34,7 +34,8 @@ class StockTest {
 
             stock.move("store/tea", "shelf/tea", 2);
 
-            assertThat(items.asMap()).containsOnly(entry("store/tea", new Stock.Item(3)), entry("shelf/tea", new Stock.Item(2)));
+            assertThat(items.asMap())
+                    .containsOnly(entry("store/tea", new Stock.Item(3)), entry("shelf/tea", new Stock.Item(2)));
         }
     }
 
