@@ -1,5 +1,6 @@
 package io.distsync.boot.jdbc;
 
+import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
@@ -12,9 +13,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
 /** Auto-configuration for the gauges of a {@link SyncService} that uses PostgreSQL. */
-@AutoConfiguration(after = SyncAutoConfiguration.class)
+@AutoConfiguration(after = SyncMetricsAutoConfiguration.class)
 @ConditionalOnClass({MeterBinder.class, SyncProperties.class})
-@ConditionalOnBean({SyncService.class, SyncProperties.class})
+@ConditionalOnBean(SyncMetricsAutoConfiguration.class)
 public final class SyncJdbcMetricsAutoConfiguration {
 
     @Bean

@@ -220,6 +220,13 @@ class FailureAnalysisTest {
     }
 
     @Test
+    void raftExportWithoutItsModuleDoesNotStartTheApplication(CapturedOutput output) {
+        startAndExpectFailure(App.class, null, "--sync.raft.export-file=survivor.backup");
+
+        assertThat(output).contains("sync.raft.export-file is set", "io.distsync:sync-raft");
+    }
+
+    @Test
     void unknownModeListsValidModes(CapturedOutput output) {
         startAndExpectFailure(App.class, null, "--sync.mode=redsi");
 

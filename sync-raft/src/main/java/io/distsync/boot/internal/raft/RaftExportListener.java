@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.raft;
 
+import org.springframework.util.ClassUtils;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backup.BackupOrigin;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
@@ -25,6 +26,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 final class RaftExportListener implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
     private static final String PROPERTY = "sync.raft.export-file";
+    private static final String STARTER = "io.distsync.boot.autoconfigure.SyncProperties";
 
     /** Runs when the configuration is complete and logging works. */
     @Override
@@ -35,7 +37,7 @@ final class RaftExportListener implements ApplicationListener<ApplicationEnviron
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
         BindResult<String> file = Binder.get(event.getEnvironment()).bind(PROPERTY, String.class);
-        if (!file.isBound() || SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
+        if (!file.isBound() || !ClassUtils.isPresent(STARTER, event.getSpringApplication().getClassLoader()) || SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
             return;
         }
         Export.run(event.getEnvironment(), file.get());

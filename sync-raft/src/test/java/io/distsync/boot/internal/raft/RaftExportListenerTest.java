@@ -1,5 +1,8 @@
 package io.distsync.boot.internal.raft;
 
+import io.distsync.boot.autoconfigure.SyncProperties;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.core.io.DefaultResourceLoader;
 import static io.distsync.boot.internal.raft.SyncRaftAutoConfigurationTest.analysis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -30,6 +33,16 @@ class RaftExportListenerTest {
 
         assertThat(analysis(failure)).contains("it does not exist", "Set sync.raft.directory");
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void applicationWithoutTheStarterIgnoresTheProperty() {
+        Throwable failure = catchThrowable(() -> new SpringApplicationBuilder(Application.class)
+                .resourceLoader(new DefaultResourceLoader(new FilteredClassLoader(SyncProperties.class)))
+                .web(WebApplicationType.NONE)
+                .run("--sync.raft.directory=" + directory.resolve("a"), "--sync.raft.export-file=" + file()));
+
+        assertThat(failure).hasRootCauseMessage("the application has started");
     }
 
     @Test

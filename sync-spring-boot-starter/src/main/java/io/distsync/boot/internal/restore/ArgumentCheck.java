@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.restore;
 
+import org.springframework.util.ClassUtils;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,11 +11,12 @@ import org.springframework.core.Ordered;
 
 /**
  * Fails the start for an argument whose value Spring Boot would drop. With {@code --sync.restore.file x.backup} or {@code
- * --sync.prefix shop}, the application would otherwise start on an empty store.
+ * --sync.prefix shop}, the application would otherwise start on an empty store. An export without its module would start it too.
  */
 final class ArgumentCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
     private static final Pattern ARGUMENT = Pattern.compile("(--|-D|-|)(sync\\.[\\w.-]+)(.*)");
+    private static final String RAFT_EXPORT = "sync.raft.export-file";
 
     /** Runs before {@link VerifyCommand}. */
     @Override
@@ -34,6 +36,11 @@ final class ArgumentCheck implements ApplicationListener<ApplicationEnvironmentP
                                 + ", but Spring Boot reads no value from this form",
                         "Write --" + argument.group(2) + "=VALUE, with two hyphens and without spaces.");
             }
+        }
+        if (event.getEnvironment().containsProperty(RAFT_EXPORT)
+                && !ClassUtils.isPresent("io.distsync.backend.raft.RaftSyncBackend", event.getSpringApplication().getClassLoader())) {
+            throw new SyncConfigurationException(
+                    RAFT_EXPORT + " is set, but the application has no Raft mode", "Add the dependency io.distsync:sync-raft.");
         }
     }
 

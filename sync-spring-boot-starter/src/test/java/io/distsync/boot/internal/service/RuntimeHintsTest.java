@@ -187,7 +187,8 @@ class RuntimeHintsTest {
                         "DeclaredTypes org.springframework.util.ClassUtils.resolveClassName",
                         // The console registers its files.
                         "PageFiles java.lang.Class.getResourceAsStream",
-                        // Checks for Spring Security.
+                        // Checks for Spring Security and for the Raft module.
+                        "ArgumentCheck org.springframework.util.ClassUtils.isPresent",
                         "ConsoleHeaders java.lang.Class.getClassLoader",
                         "ConsoleHeaders org.springframework.util.ClassUtils.isPresent",
                         // A native image has no class files, and omits this check.
