@@ -1,5 +1,6 @@
 package io.distsync.lock;
 
+import io.distsync.internal.message.Text;
 import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
@@ -217,6 +218,9 @@ public final class SyncLocks implements AutoCloseable {
                         .map(kept -> ", while the caller's transaction keeps " + kept
                                 + " until it ends. Acquire locks in the same order everywhere, or pass LockOptions.defaults().releasedAtOnce()"
                                 + " for a lock that protects no rows")
+                        .or(() -> KeptLocks.otherKeeperOf(queues, name)
+                                .map(thread -> ". Its holder has released it, but the open transaction of thread '"
+                                        + Text.printable(thread.getName()) + "' keeps it. Do not let that transaction wait for this call"))
                         .orElse(""));
     }
 

@@ -1,5 +1,6 @@
 package io.distsync.internal.recipe.queue;
 
+import java.util.stream.Stream;
 import io.distsync.SyncService;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.concurrent.TransactionWatch;
@@ -62,6 +63,17 @@ public final class KeptLocks {
         Map<Key, Kept> locks = BY_THREAD.get(Thread.currentThread());
         Kept kept = locks == null ? null : locks.get(new Key(queues.service(), queues.topicName(name)));
         return kept != null && kept.hold.isValid() ? kept : null;
+    }
+
+    /** Returns another thread that has released the lock, but whose transaction still keeps it. */
+    public static Optional<Thread> otherKeeperOf(LeaseQueues queues, String name) {
+        Key key = new Key(queues.service(), queues.topicName(name));
+        return BY_THREAD.values().stream()
+                .flatMap(locks -> Stream.ofNullable(locks.get(key)))
+                .filter(kept -> kept.hold.whenUnused().isDone())
+                .map(kept -> kept.thread)
+                .filter(thread -> !thread.equals(Thread.currentThread()))
+                .findAny();
     }
 
     /** Names the locks that the calling thread has released, and that only its transactions still keep. */

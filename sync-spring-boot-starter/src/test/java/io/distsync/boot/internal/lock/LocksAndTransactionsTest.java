@@ -228,6 +228,21 @@ class LocksAndTransactionsTest {
     }
 
     @Test
+    @DisplayName("L25: another thread learns that a transaction of its node keeps the lock")
+    void workerLearnsWhoKeepsTheLock() {
+        run(fixture -> fixture.inTransaction(() -> {
+            SyncLocks locks = fixture.locks();
+            locks.runWithLock("a", Duration.ZERO, grant -> {});
+
+            assertThat(CompletableFuture.runAsync(
+                            () -> locks.runWithLock("a", Duration.ZERO, grant -> {}), task -> new Thread(task).start()))
+                    .failsWithin(BOUND)
+                    .withThrowableThat()
+                    .withMessageContaining("the open transaction of thread '" + Thread.currentThread().getName() + "'");
+        }));
+    }
+
+    @Test
     @DisplayName("L25: a kept lock is busy for its thread only while a grant is open")
     void threadAcquiresAKeptLockAgain() {
         run(fixture -> fixture.inTransaction(() -> {
