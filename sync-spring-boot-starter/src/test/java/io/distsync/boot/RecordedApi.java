@@ -37,7 +37,7 @@ public final class RecordedApi {
 
     private RecordedApi() {}
 
-    /** @param member any class of the module */
+    /** Compares the module that contains the class {@code member}. */
     public static void verify(String module, Class<?> member) {
         PublicApi api = PublicApi.ofModule(member);
         for (JsonNode property : properties(module)) {

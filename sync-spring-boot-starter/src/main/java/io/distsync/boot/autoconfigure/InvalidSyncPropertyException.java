@@ -39,9 +39,9 @@ public final class InvalidSyncPropertyException extends SyncConfigurationExcepti
 
     /** Formats a duration in property syntax, such as {@code 5s}. */
     static String format(Duration value) {
-        long seconds = value.getSeconds();
-        if (value.getNano() != 0) {
-            return value.getNano() % 1_000_000 == 0 ? value.toMillis() + "ms" : value.toString();
+        long seconds = value.toSeconds();
+        if (value.toNanosPart() != 0) {
+            return value.toNanosPart() % 1_000_000 == 0 ? value.toMillis() + "ms" : value.toString();
         }
         if (seconds == 0 || seconds % 60 != 0) {
             return seconds + "s";

@@ -218,7 +218,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     void enclosedDirtyReadIsNotCached(Form form) {
         TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
         dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
-        Rollbacks.Listener.addTo(dirty.getTransactionManager());
+        Rollbacks.Listener.addTo(Objects.requireNonNull(dirty.getTransactionManager()));
 
         assertThat(form.read(prices(0), key, () -> dirty.execute(status -> NEW)))
                 .isEqualTo(NEW);
