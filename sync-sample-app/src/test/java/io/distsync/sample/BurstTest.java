@@ -16,20 +16,20 @@ import tools.jackson.databind.JsonNode;
 class BurstTest {
 
     private static final Versioned<AppState> WRITTEN = new Versioned<>(new AppState(), new Version(1, 1, 1), true);
-    private static final RuntimeException NOT_SENT = new NotAppliedException("it was not sent");
 
+    private final RuntimeException notSent = new NotAppliedException("it was not sent");
     private final StateUpdater updater = mock();
 
     @Test
     void burstWithoutAnyEffectIsNotApplied() throws Exception {
-        given(updater.increment(1)).willThrow(NOT_SENT);
+        given(updater.increment(1)).willThrow(notSent);
 
         assertProblem(503, "not-applied", "0 of 100 increments confirmed, 100 not applied, 0 unknown.");
     }
 
     @Test
     void confirmedIncrementMakesTheBurstPartlyApplied() throws Exception {
-        given(updater.increment(1)).willReturn(WRITTEN).willThrow(NOT_SENT);
+        given(updater.increment(1)).willReturn(WRITTEN).willThrow(notSent);
 
         assertProblem(503, "partly-applied", "1 of 100 increments confirmed, 99 not applied, 0 unknown.");
     }
@@ -38,7 +38,7 @@ class BurstTest {
     void oneLostReplyAmongOtherFailuresMakesTheOutcomeUnknown() throws Exception {
         given(updater.increment(1))
                 .willReturn(WRITTEN)
-                .willThrow(NOT_SENT, new OutcomeUnknownException("the reply was lost"), NOT_SENT);
+                .willThrow(notSent, new OutcomeUnknownException("the reply was lost"), notSent);
 
         assertProblem(504, "unknown", "1 of 100 increments confirmed, 98 not applied, 1 unknown.");
     }
