@@ -1,6 +1,5 @@
 package io.distsync.lock;
 
-import io.distsync.internal.message.Text;
 import io.distsync.SyncService;
 import io.distsync.TopicOwner;
 import io.distsync.TopicOwner.Trait;
@@ -8,6 +7,7 @@ import io.distsync.admin.ResourceKind;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.TopicPriority;
+import io.distsync.internal.message.Text;
 import io.distsync.internal.recipe.CallResults;
 import io.distsync.internal.recipe.RecipeBuilder;
 import io.distsync.internal.recipe.RecipeRuntime;
@@ -220,7 +220,8 @@ public final class SyncLocks implements AutoCloseable {
                                 + " for a lock that protects no rows")
                         .or(() -> KeptLocks.otherKeeperOf(queues, name)
                                 .map(thread -> ". Its holder has released it, but the open transaction of thread '"
-                                        + Text.printable(thread.getName()) + "' keeps it. Do not let that transaction wait for this call"))
+                                        + Text.printable(thread.getName())
+                                        + "' keeps it. Do not let that transaction wait for this call"))
                         .orElse(""));
     }
 

@@ -1,10 +1,9 @@
 package io.distsync.boot.jdbc;
 
-import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.ActiveService;
-import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncProperties;
+import io.distsync.boot.autoconfigure.metrics.SyncMetricsAutoConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -92,7 +92,7 @@ class ConditionsTest {
                         .hasSingleBean(LockProvider.class)
                         .doesNotHaveBean(SyncOwnRegistration.class));
         with("", "sync.mode")
-.withPropertyValues("sync.raft.name=a")
+                .withPropertyValues("sync.raft.name=a")
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("sync.mode is not set"));
     }
 

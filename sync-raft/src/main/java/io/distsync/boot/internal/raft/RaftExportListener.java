@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.raft;
 
-import org.springframework.util.ClassUtils;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backup.BackupOrigin;
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
@@ -18,6 +17,7 @@ import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Exports the directory of a stopped member and ends the process, if {@code sync.raft.export-file} is set. It runs before an
@@ -37,7 +37,9 @@ final class RaftExportListener implements ApplicationListener<ApplicationEnviron
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
         BindResult<String> file = Binder.get(event.getEnvironment()).bind(PROPERTY, String.class);
-        if (!file.isBound() || !ClassUtils.isPresent(STARTER, event.getSpringApplication().getClassLoader()) || SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
+        if (!file.isBound()
+                || !ClassUtils.isPresent(STARTER, event.getSpringApplication().getClassLoader())
+                || SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
             return;
         }
         Export.run(event.getEnvironment(), file.get());

@@ -1,8 +1,5 @@
 package io.distsync.boot.internal.raft;
 
-import io.distsync.boot.autoconfigure.SyncProperties;
-import org.springframework.boot.test.context.FilteredClassLoader;
-import org.springframework.core.io.DefaultResourceLoader;
 import static io.distsync.boot.internal.raft.SyncRaftAutoConfigurationTest.analysis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -11,6 +8,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.backup.SyncBackups;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.testsupport.tier.FullBuildTest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.core.io.DefaultResourceLoader;
 
 class RaftExportListenerTest {
 

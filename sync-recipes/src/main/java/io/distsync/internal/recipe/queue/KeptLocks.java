@@ -1,6 +1,5 @@
 package io.distsync.internal.recipe.queue;
 
-import java.util.stream.Stream;
 import io.distsync.SyncService;
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.concurrent.TransactionWatch;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package io.distsync.boot.internal.restore;
 
-import org.springframework.util.ClassUtils;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,6 +7,7 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
+import org.springframework.util.ClassUtils;
 
 /**
  * Fails the start for an argument whose value Spring Boot would drop. With {@code --sync.restore.file x.backup} or {@code
@@ -38,9 +38,12 @@ final class ArgumentCheck implements ApplicationListener<ApplicationEnvironmentP
             }
         }
         if (event.getEnvironment().containsProperty(RAFT_EXPORT)
-                && !ClassUtils.isPresent("io.distsync.backend.raft.RaftSyncBackend", event.getSpringApplication().getClassLoader())) {
+                && !ClassUtils.isPresent(
+                        "io.distsync.backend.raft.RaftSyncBackend",
+                        event.getSpringApplication().getClassLoader())) {
             throw new SyncConfigurationException(
-                    RAFT_EXPORT + " is set, but the application has no Raft mode", "Add the dependency io.distsync:sync-raft.");
+                    RAFT_EXPORT + " is set, but the application has no Raft mode",
+                    "Add the dependency io.distsync:sync-raft.");
         }
     }
 

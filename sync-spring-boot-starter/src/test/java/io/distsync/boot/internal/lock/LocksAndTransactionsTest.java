@@ -238,7 +238,8 @@ class LocksAndTransactionsTest {
                             () -> locks.runWithLock("a", Duration.ZERO, grant -> {}), task -> new Thread(task).start()))
                     .failsWithin(BOUND)
                     .withThrowableThat()
-                    .withMessageContaining("the open transaction of thread '" + Thread.currentThread().getName() + "'");
+                    .withMessageContaining("the open transaction of thread '"
+                            + Thread.currentThread().getName() + "'");
         }));
     }
 
