@@ -3,8 +3,10 @@ package io.distsync.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
+import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.raft.RaftSyncBackend;
 import io.distsync.boot.SyncListener;
+import io.distsync.lock.LockOptions;
 import io.distsync.testsupport.tier.Machine;
 import java.io.File;
 import java.io.StringWriter;
@@ -20,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -33,27 +34,31 @@ class PublishedModulesTest {
 
     private static final String CORE = "io.distsync";
     private static final String STARTER = "io.distsync.boot";
-    private static final String RAFT = "io.distsync.backend.raft";
 
     private final Path core = locationOf(SyncService.class);
     private final Path starter = locationOf(SyncListener.class);
-    private final Path raft = locationOf(RaftSyncBackend.class);
+    private final List<Path> jars = List.of(
+            core,
+            starter,
+            locationOf(LockOptions.class),
+            locationOf(RaftSyncBackend.class),
+            locationOf(JdbcSyncBackend.class));
 
     @BeforeEach
     void assumeJarsExist() {
-        Machine.assume(Stream.of(core, starter, raft).allMatch(Files::isRegularFile), "the jars are not built");
+        Machine.assume(jars.stream().allMatch(Files::isRegularFile), "the jars are not built");
     }
 
     @Test
-    void moduleHasTheNameOfItsRootPackage() {
-        assertThat(descriptor(core).name()).isEqualTo(CORE);
-        assertThat(descriptor(core).packages())
-                .contains(CORE)
-                .allMatch(name -> isWithin(name, CORE) && !isWithin(name, STARTER) && !isWithin(name, RAFT));
-        assertThat(descriptor(starter).name()).isEqualTo(STARTER);
-        assertThat(descriptor(starter).packages()).contains(STARTER).allMatch(name -> isWithin(name, STARTER));
-        assertThat(descriptor(raft).name()).isEqualTo(RAFT);
-        assertThat(descriptor(raft).packages()).contains(RAFT).allMatch(name -> isWithin(name, RAFT));
+    void eachJarHasItsModuleNameAndItsOwnPackages() {
+        List<ModuleDescriptor> modules =
+                jars.stream().map(PublishedModulesTest::descriptor).toList();
+
+        assertThat(modules)
+                .extracting(ModuleDescriptor::name)
+                .containsExactly(
+                        CORE, STARTER, "io.distsync.recipes", "io.distsync.backend.raft", "io.distsync.backend.jdbc");
+        assertThat(modules).flatExtracting(ModuleDescriptor::packages).doesNotHaveDuplicates();
     }
 
     /** Module resolution fails if two modules contain the same package. */
@@ -96,10 +101,6 @@ class PublishedModulesTest {
                 .map(ModuleReference::descriptor)
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static boolean isWithin(String name, String root) {
-        return name.equals(root) || name.startsWith(root + ".");
     }
 
     private static Path locationOf(Class<?> type) {
