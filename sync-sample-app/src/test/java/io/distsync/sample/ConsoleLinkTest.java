@@ -14,7 +14,8 @@ class ConsoleLinkTest extends AbstractPanelTest {
         assertThat(content()).contains("syncadmin.access=unrestricted", "syncadmin.show-values");
 
         open("Configuration", "syncconfig.access=unrestricted");
-        open("Backup", "The endpoint syncbackup is not exposed.");
+        open("Backup", "syncbackup.access=");
+        assertThat(content()).doesNotContain("exposure.include");
         open("Projections", "sales");
         browser.all("main a.name").get(0).click();
         browser.await(driver -> content().contains("Caught up"));
