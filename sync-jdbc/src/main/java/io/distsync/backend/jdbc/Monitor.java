@@ -289,7 +289,7 @@ final class Monitor {
             Version head = pulse.heads().getOrDefault(topic, Version.ABSENT);
             feeds.ifFollowed(topic, listening ? feed -> feed.onHeartbeat(head) : feed -> feed.onPolled(head));
         }
-        if (standby.isDue()) {
+        if (standby.isDue(pulse)) {
             feeds.setStalled(link.run(standby::stalledTopics));
         }
         if (pulse.needsSweep() && settings.sweeps()) {

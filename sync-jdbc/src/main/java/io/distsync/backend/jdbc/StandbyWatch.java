@@ -27,8 +27,10 @@ final class StandbyWatch {
         this.settings = settings;
     }
 
-    boolean isDue() {
-        return System.nanoTime() - lastCheckNanos >= settings.heartbeat().toNanos();
+    /** A server without a synchronous standby needs a check only until the last waiting commit has ended. */
+    boolean isDue(PostgresDialect.Pulse pulse) {
+        return (pulse.synchronous() || !waiting.isEmpty())
+                && System.nanoTime() - lastCheckNanos >= settings.heartbeat().toNanos();
     }
 
     /** Reads the topics that cannot be current. */

@@ -96,10 +96,16 @@ public final class PostgresDialect {
      * The reply to a heartbeat.
      *
      * @param incarnation a number that changes whenever the store may have lost commits
+     * @param synchronous whether commits wait for a standby
      * @param heads the heads of the requested topics that exist
      */
     public record Pulse(
-            int layout, long incarnation, long serverMillis, boolean needsSweep, Map<String, Version> heads) {}
+            int layout,
+            long incarnation,
+            long serverMillis,
+            boolean needsSweep,
+            boolean synchronous,
+            Map<String, Version> heads) {}
 
     /**
      * The result of a sweep.
@@ -233,7 +239,8 @@ public final class PostgresDialect {
         this.renew = callOf("sync_renew", 4);
         this.lock = callOf("sync_lock", 2);
         this.raiseFence = callOf("sync_raise_fence", 6);
-        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema) + ".sync_now() now";
+        this.heartbeat = callOf("sync_heartbeat", 1) + ", " + PostgresSchema.quote(schema) + ".sync_now() now,"
+                + " (SELECT current_setting('synchronous_standby_names') <> '' AS synchronous) standby";
         this.sweep = callOf("sync_sweep", 3);
     }
 

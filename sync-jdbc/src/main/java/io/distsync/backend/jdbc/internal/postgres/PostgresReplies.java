@@ -208,6 +208,7 @@ final class PostgresReplies {
                 row.getLong("incarnation"),
                 row.getLong("now"),
                 row.getBoolean("needs_sweep"),
+                row.getBoolean("synchronous"),
                 heads);
     }
 

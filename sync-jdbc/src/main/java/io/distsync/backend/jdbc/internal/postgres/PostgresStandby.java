@@ -10,10 +10,10 @@ import java.util.Set;
 /** Finds the commits of any node that wait for the synchronous standby, and the topics whose expiry they delay. */
 final class PostgresStandby {
 
-    /** A commit keeps its locks while it waits. The server reads neither view unless it has such a standby. */
+    /** A commit keeps its locks while it waits. */
     private static final String WAITING = """
             SELECT backend_xid::text FROM pg_catalog.pg_stat_activity a
-            WHERE current_setting('synchronous_standby_names') <> '' AND wait_event = 'SyncRep' AND datname = current_database()
+            WHERE wait_event = 'SyncRep' AND datname = current_database()
                 AND EXISTS (SELECT FROM pg_catalog.pg_locks l
                     WHERE l.pid = a.pid AND l.relation = to_regclass(?::text || '.sync_topic'))""";
 
