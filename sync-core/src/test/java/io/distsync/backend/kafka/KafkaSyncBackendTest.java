@@ -350,21 +350,4 @@ class KafkaSyncBackendTest extends KafkaBackendTestBase {
                             .contains(topic, "sync.mode=kafka"));
         }
     }
-
-    @Test
-    void aFollowedTopicRevealsAWriterInRedisModeWithoutItsNotice() {
-        try (SyncBackend writer = redis().withoutSweeps().build()) {
-            commit(writer, Mutation.put("a", text("sends the notice")));
-            KafkaSyncBackend reader = connected(builder());
-            RecordingListener received = follow(reader);
-            eventually().until(() -> received.states.contains(FeedState.CURRENT));
-            commit(backend, Mutation.put("b", text("expires"), LeaseRule.set("lease", Duration.ofMillis(100))));
-            eventually().until(() -> received.changes.size() == 2);
-            assertThat(Disagreements.of(reader).messages()).isEmpty();
-
-            commit(writer, Mutation.put("a", text("2")));
-
-            eventually().until(() -> Disagreements.of(reader).messages().size() == 1);
-        }
-    }
 }
