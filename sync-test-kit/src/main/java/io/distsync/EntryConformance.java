@@ -91,7 +91,7 @@ abstract class EntryConformance {
     @DisplayName("S10: a conflated update keeps the lease of the write that it replaces")
     void conflationKeepsTheLease() {
         SyncService node = nodes().open();
-        SyncMap<Counter> map = node.map(nodes().counters().withConflation());
+        SyncMap<Counter> map = node.map(nodes().countersOfOneBatch().withConflation());
         Gate gate = nodes().occupy(node, map.topic());
         var leased = map.putAsync("key", ONE, LeaseOptions.lease("id", HOUR));
         var updated = map.updateAsync("key", any -> TWO);

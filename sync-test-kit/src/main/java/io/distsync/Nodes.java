@@ -112,6 +112,14 @@ public final class Nodes implements AutoCloseable {
         return uninitialised().withInitial(() -> Counter.ZERO);
     }
 
+    /**
+     * Returns a new counter topic whose queued updates share one commit even on a busy machine. A commit waits only briefly for a
+     * function that needs another thread.
+     */
+    Topic<Counter> countersOfOneBatch() {
+        return counters().withFunctionsOnAnyThread();
+    }
+
     /** Returns a new counter topic without an initial value. */
     Topic<Counter> uninitialised() {
         return Topic.of(newName(), Counter.class);

@@ -251,7 +251,7 @@ abstract class PipelineConformance {
     @DisplayName("S26: outcomes that depend on an earlier update in the batch are recomputed after a conflict")
     void dependentOutcomesAreRecomputed() {
         SyncService node = nodes().open();
-        Topic<Counter> topic = nodes().counters();
+        Topic<Counter> topic = nodes().countersOfOneBatch();
         Gate gate = nodes().occupy(node, topic);
         AtomicInteger runs = new AtomicInteger();
         var incremented = node.optimisticUpdateAsync(topic, state -> state.plus(1));

@@ -81,7 +81,7 @@ abstract class TracingConformance {
     void batchedUpdatesKeepTheirHeaders() {
         TracingRecorder tracing = new TracingRecorder();
         SyncService node = nodes().open(builder -> builder.tracing(tracing));
-        Topic<Counter> topic = nodes().counters();
+        Topic<Counter> topic = nodes().countersOfOneBatch();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
             handle.onChange(Delivery.EVERY, new Recorder<>());
