@@ -62,9 +62,11 @@ final class DeferredWrites {
     /** The part of one asynchronous call or one {@code @CachePut} in the transaction. */
     final class Handle {
 
+        private final boolean readsDirty;
         private final int interruptionsAtCall;
 
-        Handle() {
+        Handle(boolean readsDirty) {
+            this.readsDirty = readsDirty;
             synchronized (DeferredWrites.this) {
                 interruptionsAtCall = interruptions;
             }
@@ -74,7 +76,8 @@ final class DeferredWrites {
         @Nullable
         CacheWrite defer(CacheWrite write) {
             synchronized (DeferredWrites.this) {
-                CacheWrite confirmed = interruptions == interruptionsAtCall ? write : write.withoutValue();
+                CacheWrite confirmed =
+                        !readsDirty && interruptions == interruptionsAtCall ? write : write.withoutValue();
                 if (confirmed == null || ended) {
                     return confirmed;
                 }

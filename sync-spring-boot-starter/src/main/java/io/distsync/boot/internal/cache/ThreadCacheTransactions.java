@@ -41,13 +41,13 @@ final class ThreadCacheTransactions implements CacheTransactions {
         if (!(write instanceof CacheWrite.Fill ? seesUncommittedData() : isActive())) {
             return false;
         }
-        if (write instanceof CacheWrite.Fill && allowsDirtyReads()) {
-            write.discard(); // The commit of this transaction does not confirm the rows of another one.
-            return true;
+        // The commit of this transaction does not confirm the rows of another one.
+        CacheWrite confirmed = allowsDirtyReads() ? write.withoutValue() : write;
+        if (confirmed != null) {
+            DeferredWrites writes = bound();
+            writes.add(confirmed);
+            writes.storeIfCommitting();
         }
-        DeferredWrites writes = bound();
-        writes.add(write);
-        writes.storeIfCommitting();
         return true;
     }
 
@@ -60,7 +60,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
     @Override
     public DeferredWrites.@Nullable Handle join() {
-        return isActive() ? bound().new Handle() : null;
+        return isActive() ? bound().new Handle(allowsDirtyReads()) : null;
     }
 
     @Override

@@ -226,6 +226,25 @@ abstract class CacheTransactionConformance extends CachingNodes {
         assertThat(form.read(prices(0), key, this::select)).isEqualTo(OLD);
     }
 
+    @ParameterizedTest(name = "annotation: {0}")
+    @ValueSource(booleans = {true, false})
+    @DisplayName("N13: a put that may hold the uncommitted rows of others becomes an eviction")
+    void dirtyPutEvicts(boolean annotated) {
+        TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
+        dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
+        assertThat(read(prices(0))).isEqualTo(OLD);
+
+        dirty.executeWithoutResult(status -> {
+            if (annotated) {
+                prices(0).put(key, NEW);
+            } else {
+                cache(0).put(key, NEW);
+            }
+        });
+
+        assertThat(cache(0).get(key)).isNull();
+    }
+
     @Test
     @DisplayName("N12: a load does not undo an eviction in a cache that Spring has not read")
     void loadDoesNotUndoAnEvictionInItsSecondCache() {
