@@ -36,7 +36,7 @@ record MissingSettings(Environment environment, boolean importsConfig) {
         List<String> steps = forExposure(id);
         if (new PropertiesEndpointAccessResolver(environment).accessFor(EndpointId.of(id), Access.READ_ONLY)
                 == Access.NONE) {
-            steps.add(set(property(id, "access"), "read-only"));
+            steps.add(setAccess(id, "read-only"));
         }
         return steps;
     }
@@ -44,12 +44,19 @@ record MissingSettings(Environment environment, boolean importsConfig) {
     private List<String> forChanges(String id) {
         List<String> steps = forExposure(id);
         if (!UNRESTRICTED.equalsIgnoreCase(environment.getProperty(property(id, "access")))) {
-            steps.add(set(property(id, "access"), UNRESTRICTED));
+            steps.add(setAccess(id, UNRESTRICTED));
         }
         if (!UNRESTRICTED.equalsIgnoreCase(environment.getProperty(MAX_ACCESS, UNRESTRICTED))) {
             steps.add(set(MAX_ACCESS, UNRESTRICTED));
         }
         return steps;
+    }
+
+    /** Spring Boot refuses an endpoint that has both properties. */
+    private String setAccess(String id, String access) {
+        return environment.containsProperty(property(id, "enabled"))
+                ? "Replace `" + property(id, "enabled") + "` with `" + property(id, "access") + "=" + access + "`."
+                : set(property(id, "access"), access);
     }
 
     private List<String> forExposure(String id) {

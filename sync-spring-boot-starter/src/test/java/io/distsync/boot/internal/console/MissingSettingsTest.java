@@ -30,6 +30,8 @@ class MissingSettingsTest {
             syncbackup | changes | endpoint.syncbackup.access=UNRESTRICTED endpoints.web.exposure.include=health | exposure.include
             syncadmin  | changes | endpoint.syncadmin.access=unrestricted endpoints.access.max-permitted=read-only | max-permitted=unrestricted
             syncadmin  | reading | endpoints.access.default=none          | syncadmin.access=read-only
+            syncadmin  | reading | endpoint.syncadmin.enabled=false       | Replace `management.endpoint.syncadmin.enabled` with
+            syncconfig | changes | endpoint.syncconfig.enabled=true       | Replace `management.endpoint.syncconfig.enabled` with
             syncconfig | reading | endpoints.web.exposure.exclude=syncconfig | exposure.exclude
             syncconfig | values  | endpoint.syncadmin.show-values=always  | syncconfig.show-values=when-authorized
             syncadmin  | values  | endpoint.syncadmin.show-values=when-authorized | signed in
