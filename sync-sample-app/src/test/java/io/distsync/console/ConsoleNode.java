@@ -28,7 +28,7 @@ import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 
 /** A node with the console behind Spring Security. The user olga may act, and the user victor may only read. */
 @EnableAutoConfiguration
-@Import({Ledger.class, CuttingProxy.class, ConsoleNode.Mailer.class})
+@Import({Ledger.class, CuttingProxy.class, TextCodec.class, ConsoleNode.Mailer.class})
 @EnableConfigurationProperties({ConsoleNode.Texts.class, ConsoleNode.Sockets.class})
 class ConsoleNode {
 

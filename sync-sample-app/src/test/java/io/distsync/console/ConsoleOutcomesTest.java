@@ -78,9 +78,13 @@ class ConsoleOutcomesTest {
                 "pool.texts.greeting=Hello",
                 "sync.restore.directory=" + backups));
         other = closeLater(ConsoleNode.start("web-2", redis.port()));
-        operator = new Operator(
+        operator = operatorOf(one);
+    }
+
+    private Operator operatorOf(ConfigurableApplicationContext node) {
+        return new Operator(
                 browser,
-                "http://127.0.0.1:" + one.getEnvironment().getProperty("local.server.port") + "/actuator/syncconsole");
+                "http://127.0.0.1:" + node.getEnvironment().getProperty("local.server.port") + "/actuator/syncconsole");
     }
 
     private <T extends AutoCloseable> T closeLater(T resource) {
@@ -185,6 +189,25 @@ class ConsoleOutcomesTest {
 
         operator.sees("#messages", "is not active on this node");
         assertThat(config.read("windows").values()).containsValue("a\r\nc");
+    }
+
+    @Test
+    void valueOfAnotherCodecIsEditedAsItIsStored() {
+        try (var node = ConsoleNode.start("web-3", redis.port(), "test.codec=text", "sync.prefix=text:")) {
+            Topic<String> topic = Topic.of("ids", String.class);
+            SyncService service = node.getBean(SyncService.class);
+            service.send(topic, "[1, 2]");
+            Operator editor = operatorOf(node);
+            editor.signIn("olga", link("topics", "ids"));
+            editor.click("[data-action=edit]");
+            assertThat(editor.find("dialog textarea").getDomProperty("value")).isEqualTo("[1, 2]");
+
+            save("[1, 2) is half-open");
+
+            editor.sees("#messages", "Applied.");
+            assertThat(service.fetchLatest(topic).orElseThrow().value()).isEqualTo("[1, 2) is half-open");
+            browser.visit("about:blank"); // The page must not poll a stopped node.
+        }
     }
 
     @Test

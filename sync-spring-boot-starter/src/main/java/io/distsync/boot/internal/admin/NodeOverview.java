@@ -3,6 +3,7 @@ package io.distsync.boot.internal.admin;
 import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
 import io.distsync.boot.autoconfigure.StatusSection;
+import io.distsync.codec.JacksonCodec;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,6 +23,7 @@ public record NodeOverview(SyncService service, Iterable<StatusSection> sections
         overview.put("mode", store.name());
         overview.put("node", node);
         overview.put("release", release());
+        overview.put("storesJson", service.codec() instanceof JacksonCodec);
         overview.put("details", new TreeMap<>(store.details()));
         Instant unreachableSince = store.unreachableSince();
         if (unreachableSince != null) {

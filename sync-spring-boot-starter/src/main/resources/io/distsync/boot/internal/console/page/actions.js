@@ -7,6 +7,7 @@ import { h } from './dom.js';
 import { label, shorten, withLineEndsOf } from './format.js';
 import { indent, syntaxError } from './json.js';
 import { kindOf } from './kinds.js';
+import { status } from './node.js';
 import { partsOf } from './paging.js';
 import { facts } from './values.js';
 import { field, notice } from './widgets.js';
@@ -119,10 +120,10 @@ function textField(text, name) {
 
 /**
  * Edits the value as text, so that every digit of a number survives. The node receives the text as it is typed, so the positions in
- * its messages fit. `stored` is undefined if the value is hidden.
+ * its messages fit. Only the JSON codec removes the indentation again. `stored` is undefined if the value is hidden.
  */
 function valueEditor(stored) {
-  const isJson = stored !== undefined && !syntaxError(stored);
+  const isJson = status.value?.storesJson && stored !== undefined && !syntaxError(stored);
   const text = isJson ? indent(stored) : stored;
   return {
     view: [
