@@ -311,8 +311,9 @@ class ContainerBeansTest extends ConfigApplications {
                 new ConfigDocument("default", 1, Map.of("tree.nodes" + ".a".repeat(500), "1"), "", "", Instant.EPOCH)));
         List<String> problems = new CopyOnWriteArrayList<>();
 
+        // For 256 kB or more, glibc may reuse the 1 MB stack of an ended thread, on which compiled code binds the key.
         Thread small =
-                new Thread(null, () -> problems.addAll(binder.tryBind(deep).problems()), "small-stack", 256 * 1024);
+                new Thread(null, () -> problems.addAll(binder.tryBind(deep).problems()), "small-stack", 200 * 1024);
         small.start();
         small.join();
 
