@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * n times, each time with a new server and seed. {@code -Dsync.test.faults.seed=<seed>} sets the first seed. A seed
  * determines the calls of the workers and the connections that fail, but not the interleaving of threads and processes.
  *
- * <p>{@code -Dsync.test.faults.release=0.6.0} runs one or two of the three nodes on that release. The seed selects them.
+ * <p>{@code -Dsync.test.faults.release=0.8.0} runs one or two of the three nodes on that release. The seed selects them.
  */
 abstract class FaultTestBase {
 

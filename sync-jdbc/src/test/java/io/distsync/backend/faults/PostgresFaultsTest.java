@@ -151,16 +151,13 @@ class PostgresFaultsTest extends StoreFaultScenarios {
         });
     }
 
-    /** Writes to new topics while the standby is away, until each node has refused many times. Earlier releases never refuse. */
+    /** Writes to new topics while the standby is away, until each node has refused many times. */
     static void writeWithoutStandby(FaultRun run) {
-        List<Node> limited = run.nodes().stream()
-                .filter(node -> node.toString().endsWith("-" + Release.current()))
-                .toList();
-        int limit = limited.equals(run.nodes()) ? 8 * limited.size() : Integer.MAX_VALUE;
+        int limit = 8 * run.nodes().size();
         for (int round = 0; round < 20; round++) {
             eventually()
                     .failFast(() -> waitingForStandby(run) > limit)
-                    .untilAsserted(() -> assertThat(limited).allSatisfy(node -> {
+                    .untilAsserted(() -> assertThat(run.nodes()).allSatisfy(node -> {
                         assertThat(node.backend()
                                         .commit(Writes.put(UUID.randomUUID().toString(), "key"))
                                         .toCompletableFuture())

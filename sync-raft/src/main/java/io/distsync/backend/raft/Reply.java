@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The reply to a {@link Request}. Failures are replies too. */
 sealed interface Reply {
 
-    /** The format of the log, which a greeting announces. A leader of 0.7.0 refuses topic removals beside a lower one. */
+    /** The format of the log, which a greeting announces. */
     int LOG_FORMAT = 3;
 
     /** The request succeeded. */

@@ -102,9 +102,7 @@ class RollingDeploymentTest {
             assertThat(classPath.removeIf(entry -> entry.contains(module)))
                     .as(module)
                     .isTrue();
-            if (ReleasedJars.isListed(module, ReleasedJars.previous())) {
-                classPath.add(ReleasedJars.jar(module, ReleasedJars.previous()).toString());
-            }
+            classPath.add(ReleasedJars.jar(module, ReleasedJars.previous()).toString());
         }
         return cluster.startProcess(
                 String.join(File.pathSeparator, classPath), port, directory, PresenceCluster.SHARED_SESSIONS);

@@ -72,7 +72,7 @@ function notices({ current, shown }) {
   return [
     changesAreOn() && !isWritable(current.profile) && readOnlyNotice(),
     !changesAreOn() && settingNotice('Changes are off.', 'syncconfig', 'changes', 'Secure the endpoint first.'),
-    Object.keys(shown.values).length > 0 && session.missing.syncconfig?.values.length > 0
+    Object.keys(shown.values).length > 0 && session.missing.syncconfig.values.length > 0
       && hiddenValuesNotice('syncconfig', 'Secrets stay masked.'),
     shown.version !== current.version && notice('warn', `This is the earlier version ${shown.version}.`,
       h('a', { href: href({ page: 'config', profile: current.profile }) }, `Open the current version ${current.version}`)),

@@ -30,7 +30,7 @@ export function notice(level, title, ...content) {
 
 /** A notice with the steps that turn on a feature of an endpoint. The feature is `reading`, `changes` or `values`. */
 export function settingNotice(title, endpoint, feature, ...more) {
-  const steps = session.missing[endpoint]?.[feature].join(' ') || 'The application turns this off.';
+  const steps = session.missing[endpoint][feature].join(' ') || 'The application turns this off.';
   return notice('idle', title, alternate(steps.split('`'), (property) => h('code', {}, property)), ' ', more);
 }
 
