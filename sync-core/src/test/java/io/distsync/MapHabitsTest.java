@@ -23,17 +23,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the warnings for code that works on a {@code ConcurrentHashMap}, and the requests of whole maps. */
+/** Tests the loads and the requests of whole maps. */
 class MapHabitsTest {
-
-    private static final String COPY = "sync.map.copy_changed";
-
-    @RegisterExtension
-    final LoggedEvents logged = new LoggedEvents();
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final AtomicInteger acceptedCommits = new AtomicInteger(Integer.MAX_VALUE);
@@ -48,13 +40,11 @@ class MapHabitsTest {
             })
             .build();
     private final ConcurrentMap<String, Cart> carts =
-            node.map(Topic.of("carts", Cart.class)).asMap();
+            node.map(Topic.of("carts", Cart.class)).asMapOfCopies();
     private final SyncMap<Integer> numbers =
             node.map(Topic.of("numbers", Integer.class).withInitial(() -> 0));
 
     static final class Cart {
-        public String owner = "";
-        public int total;
         public List<String> items = new ArrayList<>();
 
         Cart add(String item) {
@@ -71,81 +61,8 @@ class MapHabitsTest {
     }
 
     @Test
-    void loadedValueThatIsChangedButNotWrittenIsReportedAtTheNextRead() {
-        Cart cart = carts.computeIfAbsent("ada", key -> new Cart());
-        cart.add("tea");
-        CompletableFuture.runAsync(() -> IntStream.range(0, 3_000).forEach(i -> carts.put("user" + i, new Cart())))
-                .thenRunAsync(() -> carts.get("ada"))
-                .join();
-        assertThat(logged.of(COPY)).isEmpty();
-
-        assertThat(carts.computeIfAbsent("ada", key -> new Cart()).items).isEmpty();
-
-        assertThat(logged.of(COPY)).singleElement().asString().contains("compute(key", "If you");
-    }
-
-    @Test
-    void loadedValueThatIsChangedAndWrittenIsNotReported() {
-        carts.put("ada", carts.computeIfAbsent("ada", key -> new Cart()).add("tea"));
-
-        assertThat(carts.getOrDefault("ada", new Cart()).items).containsExactly("tea");
-        assertThat(logged.of(COPY)).isEmpty();
-    }
-
-    @Test
-    void sortingACopyAndSavingItUnderAnotherKeyAreNotReported() {
-        carts.put("ada", new Cart().add("tea").add("milk"));
-        carts.getOrDefault("ada", new Cart()).items.sort(null);
-        carts.put("bob", carts.getOrDefault("ada", new Cart()).add("salt"));
-
-        assertThat(carts.getOrDefault("bob", new Cart()).items).hasSize(3);
-        assertThat(carts.getOrDefault("ada", new Cart()).items).containsExactly("tea", "milk");
-        assertThat(logged.of(COPY)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"get", "put", "iteration", "replace"})
-    void changeOfACopyIsReportedAtTheNextRead(String source) {
-        Cart given = new Cart().add("tea");
-        carts.put("ada", given);
-
-        Cart copy = switch (source) {
-            case "put" -> given;
-            case "iteration" -> carts.values().iterator().next();
-            default -> carts.getOrDefault("ada", given);
-        };
-        copy.add("milk");
-        if (source.equals("replace")) {
-            assertThat(carts.replace("ada", copy, copy)).isFalse();
-        }
-
-        assertThat(carts.getOrDefault("ada", given).items).containsExactly("tea");
-        assertThat(logged.of(COPY)).singleElement().asString().contains("'carts'", "compute(key");
-    }
-
-    @Test
-    void changeIsNoticedThroughAnotherViewOfALargerMapAndByARemoval() {
-        IntStream.range(0, 200).forEach(i -> carts.put("user" + i, new Cart()));
-        carts.forEach((key, cart) -> cart.total++);
-
-        node.map(Topic.of("carts", Cart.class)).asMap().remove("user0");
-
-        assertThat(logged.of(COPY)).hasSize(1);
-    }
-
-    @Test
-    void lockOnAValueIsReported() {
-        Cart cart = new Cart();
-        synchronized (cart) {
-            carts.put("ada", cart.add("tea"));
-        }
-
-        assertThat(logged.of(COPY)).singleElement().asString().contains("synchronized");
-    }
-
-    @Test
     void viewsOfOneNodeShareTheirLoads() {
-        ConcurrentMap<String, Integer> second = node.map(numbers.topic()).asMap();
+        ConcurrentMap<String, Integer> second = node.map(numbers.topic()).asMapOfCopies();
 
         assertThatIllegalStateException()
                 .isThrownBy(() ->
@@ -153,17 +70,14 @@ class MapHabitsTest {
     }
 
     @Test
-    void correctProgramsCauseNoWarning() {
+    void changedCopiesAreStoredByAWrite() {
         Cart cart = carts.computeIfAbsent("ada", key -> new Cart().add("tea"));
         carts.put("ada", cart.add("milk"));
         carts.put("ada", carts.getOrDefault("ada", cart).add("salt"));
         carts.compute("ada", (key, stored) -> stored.add("rice"));
         carts.entrySet().forEach(entry -> entry.setValue(entry.getValue().add("gift")));
-        node.map(Topic.of("lists", List.class)).asMap().computeIfAbsent("ada", key -> List.of());
-        numbers.asMap().computeIfAbsent("zero", key -> 0);
 
         assertThat(carts.getOrDefault("ada", cart).items).hasSize(5);
-        assertThat(logged.of(COPY)).isEmpty();
     }
 
     @Test

@@ -10,6 +10,9 @@ import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.testsupport.tier.SlowTest;
 import io.distsync.version.Version;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Constructor;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +57,31 @@ class SyncServiceLeakTest {
         }
         Nodes.checkThreads();
         assertCollected(services);
+    }
+
+    record Reloaded(List<String> names) {}
+
+    @Test
+    @DisplayName("API: a closed service releases the class loader of its values")
+    void classLoaders() throws Exception {
+        URL[] classes = {Reloaded.class.getProtectionDomain().getCodeSource().getLocation()};
+        List<WeakReference<?>> loaders = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            try (URLClassLoader loader = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader());
+                    LocalSyncBackend backend = LocalSyncBackend.create();
+                    SyncService service = SyncService.using(backend)) {
+                Constructor<?> constructor =
+                        loader.loadClass(Reloaded.class.getName()).getDeclaredConstructor(List.class);
+                constructor.setAccessible(true);
+                SyncMap<Object> map = service.map(Topic.ofGeneric("reloaded", constructor.getDeclaringClass()));
+
+                map.asMap().put("key", constructor.newInstance(new ArrayList<>(List.of("a"))));
+
+                assertThat(map.replica().asMap().get("key")).isInstanceOf(constructor.getDeclaringClass());
+                loaders.add(new WeakReference<>(loader));
+            }
+        }
+        assertCollected(loaders);
     }
 
     @Test

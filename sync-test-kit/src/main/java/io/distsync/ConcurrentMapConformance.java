@@ -65,7 +65,7 @@ abstract class ConcurrentMapConformance {
     @Test
     @DisplayName("S45: a value without equals matches its copy")
     void copiesMatch() {
-        ConcurrentMap<String, Basket> map = open(Basket.class).asMap();
+        ConcurrentMap<String, Basket> map = open(Basket.class).asMapOfCopies();
         Stream.of("a", "b", "c", "d", "e", "f").forEach(key -> map.put(key, Basket.of(key)));
 
         assertThat(map.remove("a", map.get("b"))).isFalse();
@@ -372,7 +372,7 @@ abstract class ConcurrentMapConformance {
         map.put("a", Basket.of("outdated"));
         nodes().rival(map.topic(), "a", Basket.of("stored"));
 
-        Basket merged = map.asMap().merge("a", Basket.of("given"), (stored, given) -> given.add(stored.items));
+        Basket merged = map.asMapOfCopies().merge("a", Basket.of("given"), (stored, given) -> given.add(stored.items));
 
         assertThat(merged.items).containsExactly("given", "stored");
     }
@@ -461,7 +461,9 @@ abstract class ConcurrentMapConformance {
         map.replaceContents(table);
         map.replaceContents(table);
 
-        assertThat(new HashMap<>(map.asMap())).usingRecursiveComparison().isEqualTo(table);
+        assertThat(new HashMap<>(map.asMapOfCopies()))
+                .usingRecursiveComparison()
+                .isEqualTo(table);
         assertThat(nodes().log(map.topic()))
                 .filteredOn(change -> change.version().isNewerThan(before))
                 .extracting(Change::key)
@@ -472,7 +474,7 @@ abstract class ConcurrentMapConformance {
     @DisplayName("S45: an undecodable entry counts and fails its reads, and put and remove repair it")
     void undecodableEntry() {
         SyncMap<Basket> stored = open(Basket.class);
-        ConcurrentMap<String, Basket> map = stored.asMap();
+        ConcurrentMap<String, Basket> map = stored.asMapOfCopies();
         Stream.of("a", "b").forEach(key -> nodes().storeBytes(stored.topic(), key, new byte[] {'{'}));
 
         assertThat(map.keySet()).containsExactly("a", "b");

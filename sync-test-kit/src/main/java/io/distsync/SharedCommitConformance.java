@@ -13,6 +13,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.RejectedException;
 import io.distsync.error.UndecodableStateException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commits that go to the store together, and the outcome of an applied commit. */
 abstract class SharedCommitConformance {
@@ -162,11 +165,23 @@ abstract class SharedCommitConformance {
                 .hasCauseInstanceOf(UndecodableStateException.class);
     }
 
-    @Test
+    enum Level {
+        LOW,
+        HIGH;
+
+        @JsonValue
+        int code() {
+            return ordinal();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {Counter.class, Thread.State.class, Level.class, Boolean.class, Character.class, Instant.class})
     @DisplayName("S54: add is refused if the type takes no numbers")
-    void typeWithoutNumbers() {
-        Topic<Counter> topic = nodes().counters();
-        SyncMap<Counter> map = nodes().open().map(topic);
+    void typeWithoutNumbers(Class<?> type) {
+        Topic<?> topic = Topic.of(nodes().newName(), type);
+        SyncMap<?> map = nodes().open().map(topic);
 
         assertThatThrownBy(() -> map.commit(commit -> commit.add("key", 1)))
                 .isInstanceOf(IllegalArgumentException.class)

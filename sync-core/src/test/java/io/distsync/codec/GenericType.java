@@ -2,6 +2,7 @@ package io.distsync.codec;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A parameterized type, such as {@code List<Address>}, that a test builds at run time. */
@@ -28,5 +29,10 @@ final class GenericType implements ParameterizedType {
     @Override
     public @Nullable Type getOwnerType() {
         return null;
+    }
+
+    @Override
+    public String toString() {
+        return raw.getName() + Arrays.toString(arguments);
     }
 }

@@ -2,38 +2,29 @@ package io.distsync.internal.codec;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
+import tools.jackson.core.exc.JacksonIOException;
 
-/** Collects the output of a generator, and fails above a size. */
-final class BoundedBytes extends OutputStream {
+/** Collects the blocks that a generator writes, and fails above a size. */
+final class BoundedBytes extends ByteArrayOutputStream {
 
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     private final long limit;
     private boolean hasOverflowed;
 
     BoundedBytes(long limit) {
+        super(256);
         this.limit = limit;
     }
 
     @Override
-    public void write(int value) throws IOException {
-        write(new byte[] {(byte) value}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) throws IOException {
-        hasOverflowed |= (long) bytes.size() + length > limit;
+    public synchronized void write(byte[] source, int offset, int length) {
+        hasOverflowed |= (long) count + length > limit;
         if (hasOverflowed) {
-            throw new IOException("the output exceeds " + limit + " bytes");
+            throw JacksonIOException.construct(new IOException("the output exceeds " + limit + " bytes"));
         }
-        bytes.write(source, offset, length);
+        super.write(source, offset, length);
     }
 
-    boolean hasOverflowed() {
+    synchronized boolean hasOverflowed() {
         return hasOverflowed;
-    }
-
-    byte[] toByteArray() {
-        return bytes.toByteArray();
     }
 }

@@ -59,7 +59,8 @@ final class ClassLayout {
      * A property that the mapper writes.
      *
      * @param isReadable whether the mapper also reads it; a getter such as {@code getAge()} is only written
-     * @param hasCustomHandler whether the application has replaced the property's writer, serializer or deserializer
+     * @param handlers the writers, serializers and deserializers that the application has assigned
+     * @param isConverted whether an annotation converts the value
      * @param inclusion the values that the class's annotations and the mapper's overrides write
      */
     record Property(
@@ -68,7 +69,8 @@ final class ClassLayout {
             AnnotatedMember accessor,
             List<String> aliases,
             boolean isReadable,
-            boolean hasCustomHandler,
+            Set<String> handlers,
+            boolean isConverted,
             JsonInclude.Value inclusion) {
 
         @Nullable
@@ -76,8 +78,7 @@ final class ClassLayout {
             return accessor.getValue(bean);
         }
 
-        /** Returns whether an annotation converts the value. */
-        boolean isConverted() {
+        private static boolean converts(AnnotatedMember accessor) {
             return Stream.of(
                                     JsonSerialize.class,
                                     JsonDeserialize.class,
@@ -122,14 +123,14 @@ final class ClassLayout {
      *
      * @param written the names that Jackson's bean serializer writes, or {@code null} if another serializer is in use
      * @param read the names that Jackson's bean deserializer reads, or {@code null} if another deserializer is in use
-     * @param customized the names of the properties that have a handler of the application
+     * @param customized the application's handlers by the names of their properties
      */
     ClassLayout(
             SerializationConfig config,
             BeanDescription description,
             @Nullable Set<String> written,
             @Nullable Set<String> read,
-            Set<String> customized) {
+            Map<String, Set<String>> customized) {
         type = description.getBeanClass();
         isBean = written != null;
         AnnotationIntrospector annotations = config.getAnnotationIntrospector();
@@ -154,7 +155,8 @@ final class ClassLayout {
                             ? List.of()
                             : aliases.stream().map(PropertyName::getSimpleName).toList(),
                     read == null || read.contains(definition.getName()),
-                    customized.contains(definition.getName()),
+                    customized.getOrDefault(definition.getName(), Set.of()),
+                    Property.converts(accessor),
                     MapperSettings.inclusion(config, description, definition));
             properties.put(property.name(), property);
             byField.put(definition.hasField() ? definition.getField().getName() : property.internalName(), property);
@@ -166,12 +168,14 @@ final class ClassLayout {
     }
 
     /** Jackson rejects a required property that it has omitted, and lets an alias take the value of another property. */
-    private boolean mayBeMisread(Property property) {
-        JsonProperty annotation = property.accessor().getAnnotation(JsonProperty.class);
-        boolean isRequired =
-                annotation != null && (annotation.required() || annotation.isRequired() == OptBoolean.TRUE);
-        return (isRequired && property.isOmittable())
-                || property.aliases().stream().anyMatch(properties::containsKey);
+    boolean mayBeMisread() {
+        return properties.values().stream().anyMatch(property -> {
+            JsonProperty annotation = property.accessor().getAnnotation(JsonProperty.class);
+            boolean isRequired =
+                    annotation != null && (annotation.required() || annotation.isRequired() == OptBoolean.TRUE);
+            return (isRequired && property.isOmittable())
+                    || property.aliases().stream().anyMatch(properties::containsKey);
+        });
     }
 
     private static boolean isExcluded(
@@ -251,7 +255,7 @@ final class ClassLayout {
         }
     }
 
-    private static boolean isHarmless(Annotation annotation) {
+    static boolean isHarmless(Annotation annotation) {
         return HARMLESS.contains(annotation.annotationType())
                 || !annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class);
     }
@@ -264,10 +268,6 @@ final class ClassLayout {
     /** Returns whether the class is a record whose components are all written and read without conversion. */
     boolean isPlainRecord() {
         return isPlainRecord;
-    }
-
-    boolean mayBeMisread() {
-        return properties.values().stream().anyMatch(this::mayBeMisread);
     }
 
     /** Returns whether a property has a handler of the application. */
@@ -293,6 +293,11 @@ final class ClassLayout {
     boolean derives(String name) {
         Property property = properties.get(name);
         return property != null && !property.isReadable();
+    }
+
+    /** Returns whether the application has declared that the property is not written. */
+    boolean ignores(String name) {
+        return ignoredFields.contains(name) && !properties.containsKey(name);
     }
 
     /** Returns whether the name is an alias, or belongs to a retired or ignored property. */

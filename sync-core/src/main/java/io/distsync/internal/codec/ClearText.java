@@ -1,7 +1,6 @@
 package io.distsync.internal.codec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.distsync.internal.codec.ValueComparison.Difference;
 import io.distsync.internal.value.ApplicationFields;
 import io.distsync.internal.value.Containers;
 import io.distsync.internal.value.Fields;
@@ -57,8 +56,9 @@ final class ClearText {
             String reason = layout.clearTexts().get(property.name());
             if (!isOmitted.test(property.name())
                     && (reason != null || !property.accessor().hasAnnotation(JsonSerialize.class))) {
-                Difference found =
-                        reason != null ? new Difference("", reason) : search(property.valueIn(part), property::omits);
+                Difference found = reason != null
+                        ? new Difference(reason, "", Difference.Grade.ALTERED)
+                        : search(property.valueIn(part), property::omits);
                 if (found != null) {
                     return found.in(property.internalName());
                 }

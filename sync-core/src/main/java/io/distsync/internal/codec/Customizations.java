@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -35,7 +36,7 @@ final class Customizations {
 
     private final JsonMapper mapper;
     private final Lazy<Boolean> applyToAllTypes;
-    private final Map<JavaType, Boolean> converted = new ConcurrentHashMap<>();
+    private final Map<JavaType, String> converters = new ConcurrentHashMap<>();
 
     /** @param withoutModules supplies the mapper as it is before its modules change it */
     Customizations(JsonMapper mapper, Supplier<JsonMapper> withoutModules) {
@@ -62,54 +63,78 @@ final class Customizations {
         return applyToAllTypes.get()
                 || mapper.serializationConfig().findConfigOverride(type.getRawClass()) != null
                 || (type.isMapLikeType() && mapper.serializationConfig().findConfigOverride(Map.class) != null)
-                || convert(type);
+                || !handlersOf(type).isEmpty();
     }
 
-    /** Returns whether a handler of the application writes or reads the type, its keys or its elements. */
-    boolean convert(JavaType type) {
-        Boolean known = converted.get(type);
+    /** Names a handler, which an annotation may give as its class. */
+    static String nameOf(Object handler) {
+        return handler instanceof String description
+                ? description
+                : (handler instanceof Class<?> type ? type : handler.getClass()).getName();
+    }
+
+    private static String namesOf(Stream<?> handlers) {
+        return handlers.filter(handler -> handler != null && !handler.equals(""))
+                .map(Customizations::nameOf)
+                .distinct()
+                .collect(Collectors.joining(" or "));
+    }
+
+    String handlersOf(Class<?> type) {
+        return handlersOf(mapper.constructType(type));
+    }
+
+    /** Names the handlers of the application that write or read the type, its keys or its elements. Without any, the text is empty. */
+    String handlersOf(JavaType type) {
+        String known = converters.get(type);
         if (known == null) {
-            known = hasCustomHandler(type);
-            converted.put(type, known);
+            known = findHandlers(type);
+            converters.put(type, known);
         }
         return known;
     }
 
-    /** Returns whether the property itself has a handler of the application for its value, its keys or its elements. */
-    boolean convert(ClassLayout.Property property) {
+    /** Names the handlers of the property itself, for its value, its keys or its elements. */
+    String handlersOf(ClassLayout.Property property) {
         SerializationConfig config = mapper.serializationConfig();
         AnnotationIntrospector annotations = config.getAnnotationIntrospector();
         AnnotatedMember member = property.accessor();
-        return property.hasCustomHandler()
-                || Stream.of(
-                                annotations.findKeySerializer(config, member),
-                                annotations.findKeyDeserializer(config, member),
-                                annotations.findContentSerializer(config, member),
-                                annotations.findContentDeserializer(config, member),
-                                annotations.findSerializationConverter(config, member),
-                                annotations.findDeserializationConverter(config, member),
-                                annotations.findSerializationContentConverter(config, member),
-                                annotations.findDeserializationContentConverter(config, member))
-                        .anyMatch(Objects::nonNull);
+        return namesOf(Stream.concat(
+                property.handlers().stream(),
+                Stream.of(
+                        annotations.findKeySerializer(config, member),
+                        annotations.findKeyDeserializer(config, member),
+                        annotations.findContentSerializer(config, member),
+                        annotations.findContentDeserializer(config, member),
+                        annotations.findSerializationConverter(config, member),
+                        annotations.findDeserializationConverter(config, member),
+                        annotations.findSerializationContentConverter(config, member),
+                        annotations.findDeserializationContentConverter(config, member))));
     }
 
-    private boolean hasCustomHandler(JavaType root) {
+    /** Names the handlers of the property and of its bean, and those that may replace its {@code null}. */
+    String handlersOf(ClassLayout.Property property, Object bean) {
+        String ofNull =
+                property.valueIn(bean) == null ? handlersOf(property.accessor().getType()) : "";
+        return namesOf(Stream.of(handlersOf(property), handlersOf(bean.getClass()), ofNull));
+    }
+
+    private String findHandlers(JavaType root) {
         try (JsonGenerator generator = mapper.createGenerator(OutputStream.nullOutputStream());
                 JsonParser parser = mapper.createParser("")) {
             SerializationContext writing = (SerializationContext) generator.objectWriteContext();
             DeserializationContext reading = (DeserializationContext) parser.objectReadContext();
-            return Stream.iterate(root, Objects::nonNull, JavaType::getContentType)
+            return namesOf(Stream.iterate(root, Objects::nonNull, JavaType::getContentType)
                     .limit(TypeInspection.MAX_DEPTH)
-                    .anyMatch(type -> isCustom(writing.findValueSerializer(type))
-                            || isCustom(reading.findNonContextualValueDeserializer(type))
-                            || (type.isMapLikeType() && hasCustomKeys(type.getKeyType(), writing, reading)));
+                    .flatMap(type -> Stream.of(
+                            writing.findValueSerializer(type),
+                            reading.findNonContextualValueDeserializer(type),
+                            type.isMapLikeType() ? writing.findKeySerializer(type.getKeyType(), null) : null,
+                            type.isMapLikeType() ? reading.findKeyDeserializer(type.getKeyType(), null) : null))
+                    .filter(Customizations::isCustom));
         } catch (JacksonException e) {
-            return true; // The check of a value reports the reason.
+            return "a serializer or a deserializer"; // The check of a value reports the reason.
         }
-    }
-
-    private static boolean hasCustomKeys(JavaType key, SerializationContext writing, DeserializationContext reading) {
-        return isCustom(writing.findKeySerializer(key, null)) || isCustom(reading.findKeyDeserializer(key, null));
     }
 
     private boolean writesNullItself() {

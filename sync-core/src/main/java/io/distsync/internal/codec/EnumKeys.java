@@ -40,20 +40,14 @@ final class EnumKeys extends ValueSerializerModifier {
         return new ValueSerializer<Enum<?>>() {
             @Override
             public void serialize(Enum<?> key, JsonGenerator generator, SerializationContext context) {
-                values.serialize(key, new TextAsName(generator), context);
+                JsonGenerator textAsName = new JsonGeneratorDelegate(generator) {
+                    @Override
+                    public JsonGenerator writeString(SerializableString text) {
+                        return writeName(text);
+                    }
+                };
+                values.serialize(key, textAsName, context);
             }
         };
-    }
-
-    private static final class TextAsName extends JsonGeneratorDelegate {
-
-        TextAsName(JsonGenerator generator) {
-            super(generator);
-        }
-
-        @Override
-        public JsonGenerator writeString(SerializableString text) {
-            return writeName(text);
-        }
     }
 }

@@ -23,32 +23,14 @@ public final class ExactFormat<T> {
     /**
      * A decoded value, with the differences between its JSON and its type. Retired and aliased properties, and those
      * that an annotation omits, are no differences.
+     *
+     * @param unknown the paths of the stored properties that the type lacks
      */
-    public static final class Inspection<T> {
-
-        private final T value;
-        private final Lazy<List<String>> unknown;
-        private final Lazy<List<String>> missing;
-
-        Inspection(T value, Supplier<List<String>> unknown, Supplier<List<String>> missing) {
-            this.value = value;
-            this.unknown = new Lazy<>(unknown);
-            this.missing = new Lazy<>(missing);
-        }
-
-        /** Returns the decoded value. */
-        public T value() {
-            return value;
-        }
-
-        /** Returns the paths of the stored properties that the type lacks. It is quick if there are none. */
-        public List<String> unknown() {
-            return unknown.get();
-        }
+    public record Inspection<T>(T value, List<String> unknown, Supplier<List<String>> findMissing) {
 
         /** Returns the paths of the declared properties that the JSON lacks. It encodes the value to find them. */
         public List<String> missing() {
-            return missing.get();
+            return findMissing.get();
         }
     }
 
@@ -80,7 +62,7 @@ public final class ExactFormat<T> {
         byte[] bytes = format.encode(value);
         Object problem;
         try {
-            problem = new ValueComparison().compare(value, format.decode(bytes));
+            problem = ValueComparison.exact(value, format.decode(bytes));
         } catch (UndecodableStateException e) {
             problem = "it cannot be read back: " + e.getMessage();
         }
@@ -103,13 +85,13 @@ public final class ExactFormat<T> {
      */
     public Inspection<T> inspect(byte[] bytes) {
         if (json == null) {
-            return new Inspection<>(format.decode(bytes), List::of, List::of);
+            return new Inspection<>(format.decode(bytes), List.of(), List::of);
         }
         JsonReader<T> reader = json.reader();
         JsonReader.Reading<T> reading = reader.read(bytes, () -> null);
         return new Inspection<>(
                 reading.value(),
-                () -> reading.hasUnknown() ? PropertyPaths.unknown(reader, reading.form(), bytes) : List.of(),
+                reading.hasUnknown() ? PropertyPaths.unknown(reader, reading.form(), bytes) : List.of(),
                 () -> PropertyPaths.missing(reading.form(), reading.value(), bytes));
     }
 
@@ -129,7 +111,7 @@ public final class ExactFormat<T> {
 
     /** Compares two values field by field, as {@link #encode} does. */
     public static boolean haveSameFields(Object one, Object other) {
-        return new ValueComparison().compare(one, other) == null;
+        return ValueComparison.exact(one, other) == null;
     }
 
     /** Returns a hash of the stored properties and their types, or an empty string for another codec. */

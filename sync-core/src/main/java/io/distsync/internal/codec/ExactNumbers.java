@@ -16,7 +16,6 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.Deserializers;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
 import tools.jackson.databind.module.SimpleDeserializers;
@@ -69,10 +68,10 @@ final class ExactNumbers extends ValueDeserializerModifier {
         Class<?> type = description.getBeanClass();
         boolean isStandard = deserializer.getClass().getPackageName().startsWith("tools.jackson.databind.");
         if (isStandard && HOLDERS.contains(type)) {
-            return new WholeNumbers(deserializer);
+            return new Decorator(deserializer, ExactNumbers::readWholeNumbers);
         }
         return isStandard && TYPES.contains(type.isPrimitive() ? ClassUtil.wrapperType(type) : type)
-                ? new Checked(deserializer)
+                ? new Decorator(deserializer, ExactNumbers::readNumber)
                 : deserializer;
     }
 
@@ -95,90 +94,64 @@ final class ExactNumbers extends ValueDeserializerModifier {
     }
 
     /** Refuses a fraction in a holder of integers. */
-    private static final class WholeNumbers extends DelegatingDeserializer {
-
-        WholeNumbers(ValueDeserializer<?> delegate) {
-            super(delegate);
-        }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new WholeNumbers(delegate);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
-            requireWhole(parser, context);
-            JsonParser checking = new JsonParserDelegate(parser) {
-                @Override
-                public JsonToken nextToken() {
-                    JsonToken token = super.nextToken();
-                    requireWhole(this, context);
-                    return token;
-                }
-            };
-            return super.deserialize(checking, context);
-        }
-
-        private void requireWhole(JsonParser parser, DeserializationContext context) {
+    private static Object readWholeNumbers(
+            ValueDeserializer<?> delegate, JsonParser parser, DeserializationContext context) {
+        Runnable requireWhole = () -> {
             if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
                     && parser.getDecimalValue().stripTrailingZeros().scale() > 0) {
-                context.reportInputMismatch(this, "the number does not fit the type");
+                context.reportInputMismatch(delegate, "the number does not fit the type");
             }
-        }
+        };
+        requireWhole.run();
+        JsonParser checking = new JsonParserDelegate(parser) {
+            @Override
+            public JsonToken nextToken() {
+                JsonToken token = super.nextToken();
+                requireWhole.run();
+                return token;
+            }
+        };
+        return delegate.deserialize(checking, context);
     }
 
-    private static final class Checked extends DelegatingDeserializer {
-
-        Checked(ValueDeserializer<?> delegate) {
-            super(delegate);
+    private static Object readNumber(ValueDeserializer<?> delegate, JsonParser parser, DeserializationContext context) {
+        JsonToken token = parser.currentToken();
+        Object value = delegate.deserialize(parser, context);
+        boolean isCommonCase =
+                token == JsonToken.VALUE_NUMBER_INT && (value instanceof Integer || value instanceof Long);
+        if (!isCommonCase && token != null && token.isNumeric() && !isExact(value, parser)) {
+            return context.reportInputMismatch(delegate, "the number does not fit the type");
         }
+        return value;
+    }
 
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new Checked(delegate);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
-            JsonToken token = parser.currentToken();
-            Object value = super.deserialize(parser, context);
-            boolean isCommonCase =
-                    token == JsonToken.VALUE_NUMBER_INT && (value instanceof Integer || value instanceof Long);
-            if (!isCommonCase && token != null && token.isNumeric() && !isExact(value, parser)) {
-                return context.reportInputMismatch(this, "the number does not fit the type");
+    private static boolean isExact(Object value, JsonParser parser) {
+        if (value instanceof Double || value instanceof Float) {
+            int digits = value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS;
+            double number = ((Number) value).doubleValue();
+            boolean isFraction = parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT);
+            if (!Double.isFinite(number)) {
+                return false;
             }
-            return value;
+            return (isFraction && significantDigits(parser.getString()) <= digits)
+                    || new BigDecimal(number).compareTo(new BigDecimal(parser.getString())) == 0;
         }
+        String text = value instanceof Boolean flag ? (flag ? "1" : "0") : value.toString();
+        return text.equals(parser.getString())
+                || new BigDecimal(text).compareTo(new BigDecimal(parser.getString())) == 0;
+    }
 
-        private static boolean isExact(Object value, JsonParser parser) {
-            if (value instanceof Double || value instanceof Float) {
-                int digits = value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS;
-                double number = ((Number) value).doubleValue();
-                boolean isFraction = parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT);
-                if (!Double.isFinite(number)) {
-                    return false;
-                }
-                return (isFraction && significantDigits(parser.getString()) <= digits)
-                        || new BigDecimal(number).compareTo(new BigDecimal(parser.getString())) == 0;
+    private static int significantDigits(String number) {
+        int counted = 0;
+        int significant = 0;
+        for (int i = 0; i < number.length() && Character.toUpperCase(number.charAt(i)) != 'E'; i++) {
+            char each = number.charAt(i);
+            if (each >= '1' && each <= '9') {
+                significant = ++counted;
+            } else if (each == '0' && counted > 0) {
+                counted++;
             }
-            String text = value instanceof Boolean flag ? (flag ? "1" : "0") : value.toString();
-            return text.equals(parser.getString())
-                    || new BigDecimal(text).compareTo(new BigDecimal(parser.getString())) == 0;
         }
-
-        private static int significantDigits(String number) {
-            int counted = 0;
-            int significant = 0;
-            for (int i = 0; i < number.length() && Character.toUpperCase(number.charAt(i)) != 'E'; i++) {
-                char each = number.charAt(i);
-                if (each >= '1' && each <= '9') {
-                    significant = ++counted;
-                } else if (each == '0' && counted > 0) {
-                    counted++;
-                }
-            }
-            return significant;
-        }
+        return significant;
     }
 }

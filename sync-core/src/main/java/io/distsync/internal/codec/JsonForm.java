@@ -5,11 +5,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
@@ -18,73 +21,75 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleAbstractTypeResolver;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.util.NameTransformer;
 
 /** A JSON reader and writer for one type and one set of {@link MapperSettings}. */
 final class JsonForm<T> {
 
     private final BeanClasses beans = new BeanClasses();
-    private final StoredProperties properties = new StoredProperties(this::layout, beans::productOf);
+    private final StoredProperties properties;
     private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
     private final JavaType root;
+    private final Function<JacksonModule, JsonMapper.Builder> mappers;
     private final JsonMapper mapper;
     private final Customizations customizations;
     private final Json json;
     private final ObjectReader reader;
     private final ObjectWriter writer;
+    private final InitialOutlines initialOutlines;
 
     /** Wraps every bean deserializer, which ordinary reads should not pay for. */
     private final Lazy<ObjectReader> collectingReader;
 
-    /**
-     * Creates a form.
-     *
-     * @param mappers returns the builder of a mapper with the given module
-     */
-    JsonForm(JavaType type, Function<JacksonModule, JsonMapper.Builder> mappers) {
+    JsonForm(JavaType type, Omissions omissions, JsonMapper original, MapperSettings settings) {
         root = type;
-        mapper = mappers.apply(new StorageModule(this::setUp)).build();
+        mappers = module -> settings.copy(original, module);
+        properties = new StoredProperties(this::layout, beans::productOf, beans.flags, omissions);
+        mapper = builder(this::setUp).build();
         customizations = new Customizations(
-                mapper,
-                () -> mappers.apply(new StorageModule(context -> {}))
-                        .removeAllModules()
-                        .build());
+                mapper, () -> builder(context -> {}).removeAllModules().build());
         json = new Json(mapper);
         reader = mapper.readerFor(type);
         writer = mapper.writerFor(type);
-        collectingReader = new Lazy<>(() -> mappers.apply(new StorageModule(context -> {
-                    // Jackson applies the modifier that was added first at the end.
-                    context.addDeserializerModifier(UnknownProperties.collector());
-                    setUp(context);
-                }))
-                .build()
-                .readerFor(type));
+        initialOutlines = new InitialOutlines(this, writer);
+        // Jackson applies the modifier that was added first at the end.
+        collectingReader = new Lazy<>(
+                () -> builder(context -> setUp(context.addDeserializerModifier(UnknownProperties.collector())))
+                        .build()
+                        .readerFor(type));
+    }
+
+    private JsonMapper.Builder builder(Consumer<JacksonModule.SetupContext> setup) {
+        return mappers.apply(new SimpleModule("distsync") {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public void setupModule(SetupContext context) {
+                setup.accept(context);
+            }
+        });
     }
 
     private void setUp(JacksonModule.SetupContext context) {
         context.addAbstractTypeResolver(new SimpleAbstractTypeResolver().addMapping(Set.class, LinkedHashSet.class));
-        context.addHandler(properties.unknown());
+        properties.setUp(context);
         context.addHandler(new StoredEnums(this::mayWriteAs));
         context.addDeserializerModifier(StoredEnums.numericCodes());
-        context.addDeserializerModifier(new BufferedObjects());
-        context.addValueInstantiators(properties.missing());
-        context.addSerializerModifier(beans.serializers());
+        beans.setUp(context);
         context.addSerializerModifier(new EnumKeys());
-        context.addDeserializerModifier(beans.deserializers());
         context.addDeserializers(ExactNumbers.optionals());
         context.addDeserializerModifier(new ExactNumbers());
-        context.addDeserializerModifier(new UnwrappedBeans(root, (type, name) -> knows(beans.productOf(type), name)));
+        context.addDeserializerModifier(new ReplayedBeans(root, (type, name) -> knows(beans.productOf(type), name)));
     }
 
     // --- values -----------------------------------------------------------------------------------------------------
-
-    byte[] write(T value) {
-        return json.write(writer, value);
-    }
 
     byte[] write(T value, BoundedBytes bytes) {
         return json.write(writer, value, bytes);
@@ -93,6 +98,16 @@ final class JsonForm<T> {
     /** Writes the value and records which Java object each JSON object and array stands for. */
     Outline outline(T value) {
         return Outline.of(json, writer, value);
+    }
+
+    Optional<Outline> outlineOfInitial(T value) {
+        return initialOutlines.of(json, value);
+    }
+
+    ObjectWriter writerWith(ValueSerializerModifier modifier) {
+        return builder(context -> context.addSerializerModifier(modifier).addSerializerModifier(new EnumKeys()))
+                .build()
+                .writerFor(root);
     }
 
     @Nullable
@@ -109,12 +124,8 @@ final class JsonForm<T> {
     /** Reads a value and also collects the content of its unknown properties. */
     @Nullable
     T read(byte[] bytes, StoredProperties.Differences differences, UnknownProperties unknown) {
-        return json.read(
-                collectingReader
-                        .get()
-                        .withAttribute(StoredProperties.Differences.class, differences)
-                        .withAttribute(UnknownProperties.class, unknown),
-                bytes);
+        ObjectReader collecting = collectingReader.get().withAttribute(UnknownProperties.class, unknown);
+        return json.read(collecting.withAttribute(StoredProperties.Differences.class, differences), bytes);
     }
 
     /** Returns a counter that increases whenever a read finds an unknown or missing property. */
@@ -166,7 +177,7 @@ final class JsonForm<T> {
                                 property.accessor().getType(), Objects::nonNull, JavaType::getContentType)
                         .limit(TypeInspection.MAX_DEPTH)
                         .anyMatch(type -> type.hasRawClass(constant.getDeclaringClass())))
-                .anyMatch(customizations::convert);
+                .anyMatch(property -> !customizations.handlersOf(property).isEmpty());
     }
 
     /** Returns whether a value that this form has written may have a {@link ClearText}. */
@@ -203,8 +214,13 @@ final class JsonForm<T> {
         return layout;
     }
 
+    /** Returns whether a step of an exception's path is a property, and not a key or an index. */
+    boolean declares(JacksonException.Reference step) {
+        return step.from() != null && step.getPropertyName() != null && declares(step.from(), step.getPropertyName());
+    }
+
     /** Returns whether the mapper has seen a property of this name in the class of a bean, or in the given class. */
-    boolean declares(Object beanOrClass, String name) {
+    private boolean declares(Object beanOrClass, String name) {
         Class<?> type = beans.productOf(beanOrClass instanceof Class<?> given ? given : beanOrClass.getClass());
         return Stream.of(beans.read(type), beans.written(type))
                 .anyMatch(names -> names != null && names.contains(name));
@@ -226,7 +242,11 @@ final class JsonForm<T> {
     }
 
     BeanDescription describe(JavaType type) {
-        ClassIntrospector classes = mapper.serializationConfig().classIntrospectorInstance();
+        return describe(mapper.serializationConfig(), type);
+    }
+
+    static BeanDescription describe(MapperConfig<?> config, JavaType type) {
+        ClassIntrospector classes = config.classIntrospectorInstance();
         return classes.introspectForSerialization(type, classes.introspectClassAnnotations(type));
     }
 

@@ -1,9 +1,9 @@
 package io.distsync.internal.codec;
 
 import io.distsync.error.UndecodableStateException;
+import io.distsync.internal.codec.StoredProperties.Differences;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.log.LogLimiter;
-import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -13,11 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.exc.InvalidDefinitionException;
-import tools.jackson.databind.exc.InvalidFormatException;
-import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the JSON of one type, in whichever form a release has written it. */
@@ -29,44 +25,27 @@ final class JsonReader<T> {
      * A decoded value.
      *
      * @param form the form that fits the JSON best
-     * @param hasUnknown whether the JSON has properties that the type does not declare
-     * @param hasMissing whether the JSON lacks a property that an initial value could supply
+     * @param differences the differences between the JSON and the type
      */
-    record Reading<T>(JsonForm<T> form, T value, boolean hasUnknown, boolean hasMissing) {}
+    record Reading<T>(JsonForm<T> form, T value, Differences differences) {
+
+        /** Returns whether the JSON has properties that the type does not declare. */
+        boolean hasUnknown() {
+            return differences.unknownCount > 0;
+        }
+    }
 
     private final JavaType type;
     private final JsonForm<T> plain;
     private final List<Lazy<JsonForm<T>>> earlier;
     private final Omissions omissions;
-    private final boolean readsEnumNames;
     private final LogLimiter logLimiter = new LogLimiter();
 
     JsonReader(JavaType type, JsonForm<T> plain, List<Lazy<JsonForm<T>>> earlier, Omissions omissions) {
-        this(type, plain, earlier, omissions, true);
-    }
-
-    private JsonReader(
-            JavaType type,
-            JsonForm<T> plain,
-            List<Lazy<JsonForm<T>>> earlier,
-            Omissions omissions,
-            boolean readsEnumNames) {
-        this.readsEnumNames = readsEnumNames;
         this.type = type;
         this.plain = plain;
         this.earlier = earlier;
         this.omissions = omissions;
-    }
-
-    /** Returns a reader that does not fall back on the name of a constant. */
-    JsonReader<T> withoutEnumNames() {
-        return new JsonReader<>(type, plain, earlier, omissions, false);
-    }
-
-    /** Returns a missing property whose value the initial value changes, or {@code null}. */
-    @Nullable
-    String replacedProperty(byte[] bytes, Supplier<? extends @Nullable T> initial) {
-        return bestAttempt(bytes, initial, false).differences().replaced();
     }
 
     /**
@@ -76,6 +55,30 @@ final class JsonReader<T> {
      * @throws UndecodableStateException if no form fits
      */
     Reading<T> read(byte[] bytes, Supplier<? extends @Nullable T> initial) {
+        Reading<T> reading = readWithoutWarnings(bytes, initial);
+        Class<?> renamed = reading.differences().readByName;
+        if (renamed != null && logLimiter.isFirst(LogEvent.TYPE_ENUM_TEXT_CHANGED)) {
+            LogEvent.TYPE_ENUM_TEXT_CHANGED
+                    .on(log)
+                    .log(
+                            "A stored value has the name of a constant of {}, but this node writes another text, which nodes with the former enum cannot"
+                                    + " read. To keep the names, put @JsonProperty with its name on each constant, and remove any @JsonValue",
+                            renamed.getName());
+        }
+        String ambiguous = reading.differences().ambiguous;
+        if (ambiguous != null && logLimiter.isFirst(LogEvent.PROPERTY_AMBIGUOUS)) {
+            LogEvent.PROPERTY_AMBIGUOUS
+                    .on(log)
+                    .log(
+                            "A stored value of {} lacks the property '{}'. Either the property is new, or an earlier "
+                                    + "release omitted it because of the mapper's default inclusion. Check the value",
+                            type.toCanonical(),
+                            ambiguous);
+        }
+        return reading;
+    }
+
+    Reading<T> readWithoutWarnings(byte[] bytes, Supplier<? extends @Nullable T> initial) {
         try {
             return readBestForm(bytes, initial);
         } catch (StackOverflowError e) { // The nesting that the parser allows can exceed the stack of this thread.
@@ -89,34 +92,25 @@ final class JsonReader<T> {
         try {
             T value = plain.read(bytes);
             if (value != null && plain.differences() == before) {
-                return new Reading<>(plain, value, false, false);
+                return new Reading<>(plain, value, Differences.NONE);
             }
         } catch (RuntimeException e) {
             // An initial value or another form may help.
         }
-        // A form of an earlier release may have written the names, so they are the last resort.
-        Attempt<T> best = withoutEnumNames().bestAttempt(bytes, initial);
-        if (best.failure() != null && readsEnumNames) {
-            best = bestAttempt(bytes, initial);
-        }
-        return accept(best, bytes);
-    }
-
-    private Attempt<T> bestAttempt(byte[] bytes, Supplier<? extends @Nullable T> initial) {
         Attempt<T> best = bestAttempt(bytes, initial, false);
         if (best.failure() != null && omissions.includeNull()) {
             Attempt<T> withoutNull = bestAttempt(bytes, initial, true); // a constructor may reject null
-            return withoutNull.failure() == null ? withoutNull : best;
+            best = withoutNull.failure() == null ? withoutNull : best;
         }
-        return best;
+        return accept(best, bytes);
     }
 
     private Attempt<T> bestAttempt(byte[] bytes, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
         Attempt<T> best = attempt(plain, bytes, initial, replacesNull);
         for (Lazy<JsonForm<T>> form : earlier) {
-            if (best.misfit() > 0) {
+            if (best.rank() > 0) {
                 Attempt<T> next = attempt(form.get(), bytes, initial, replacesNull);
-                best = next.misfit() < best.misfit() ? next : best;
+                best = next.rank() < best.rank() ? next : best;
             }
         }
         return best;
@@ -124,7 +118,7 @@ final class JsonReader<T> {
 
     private Attempt<T> attempt(
             JsonForm<T> form, byte[] bytes, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
-        StoredProperties.Differences differences = differences(form, initial, replacesNull);
+        Differences differences = differences(form, initial, replacesNull);
         try {
             return new Attempt<>(form, form.read(bytes, differences), null, differences);
         } catch (RuntimeException e) {
@@ -132,54 +126,27 @@ final class JsonReader<T> {
         }
     }
 
-    private StoredProperties.Differences differences(
-            JsonForm<T> form, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
-        return new StoredProperties.Differences(
-                () -> Optional.<T>ofNullable(initial.get()).map(form::outline),
-                omissions,
-                replacesNull,
-                readsEnumNames);
+    private Differences differences(JsonForm<T> form, Supplier<? extends @Nullable T> initial, boolean replacesNull) {
+        return new Differences(
+                () -> Optional.<T>ofNullable(initial.get()).flatMap(form::outlineOfInitial), replacesNull);
     }
 
     private Reading<T> accept(Attempt<T> attempt, byte[] bytes) {
         if (attempt.failure() != null) {
-            throw undecodable(bytes.length, attempt.failure());
+            throw new Failures(type, plain).undecodable(bytes.length, attempt.failure());
         }
         T value = attempt.value();
         if (value == null) {
             throw new UndecodableStateException("the stored JSON is null, which is no value of " + type.toCanonical());
         }
-        Set<String> unknown = attempt.differences().unknownTo(value);
+        Set<String> unknown = attempt.differences().unknown.getOrDefault(value, Set.of());
         if (!unknown.isEmpty()
                 && Json.tree(bytes) instanceof ObjectNode object
                 && unknown.equals(new HashSet<>(object.propertyNames()))) {
             throw new UndecodableStateException("the stored JSON has none of the properties of " + type.toCanonical()
                     + "; it was written for another type, or with another naming strategy");
         }
-        Class<?> renamed = attempt.differences().readByName();
-        if (renamed != null && logLimiter.isFirst(LogEvent.TYPE_ENUM_TEXT_CHANGED)) {
-            LogEvent.TYPE_ENUM_TEXT_CHANGED
-                    .on(log)
-                    .log(
-                            "A stored value has the name of a constant of {}, but this node writes another text, which nodes with the former enum cannot"
-                                    + " read. To keep the names, put @JsonProperty with its name on each constant, and remove any @JsonValue",
-                            renamed.getName());
-        }
-        String ambiguous = attempt.differences().ambiguous();
-        if (ambiguous != null && logLimiter.isFirst(LogEvent.PROPERTY_AMBIGUOUS)) {
-            LogEvent.PROPERTY_AMBIGUOUS
-                    .on(log)
-                    .log(
-                            "A stored value of {} lacks the property '{}'. Either the property is new, or an earlier "
-                                    + "release omitted it because of the mapper's default inclusion. Check the value",
-                            type.toCanonical(),
-                            ambiguous);
-        }
-        return new Reading<>(
-                attempt.form(),
-                value,
-                attempt.misfit() > 0,
-                attempt.differences().hasMissing());
+        return new Reading<>(attempt.form(), value, attempt.differences());
     }
 
     /** Returns whether both forms leave equally many properties of the JSON unknown. */
@@ -196,80 +163,20 @@ final class JsonReader<T> {
         try {
             return Objects.requireNonNull(form.read(bytes, differences(form, initial, replacesNull), unknown));
         } catch (RuntimeException e) {
-            throw undecodable(bytes.length, e);
+            throw new Failures(type, plain).undecodable(bytes.length, e);
         }
     }
 
     private record Attempt<T>(
-            JsonForm<T> form,
-            @Nullable T value,
-            @Nullable RuntimeException failure,
-            StoredProperties.Differences differences) {
+            JsonForm<T> form, @Nullable T value, @Nullable RuntimeException failure, Differences differences) {
 
         int misfit() {
-            return failure == null ? differences.unknownCount() : Integer.MAX_VALUE;
+            return failure == null ? differences.unknownCount : Integer.MAX_VALUE;
         }
-    }
 
-    /**
-     * Reports the kind and location of the failure. The original message and cause are omitted, because they may quote
-     * confidential content.
-     */
-    private UndecodableStateException undecodable(int size, RuntimeException failure) {
-        StringBuilder message = new StringBuilder("the stored ")
-                .append(size)
-                .append(" bytes are no JSON of ")
-                .append(type.toCanonical())
-                .append(": ")
-                .append(failure.getClass().getSimpleName());
-        if (failure.getCause() != null) {
-            message.append(" by ").append(failure.getCause().getClass().getSimpleName());
+        /** A form of an earlier release may have written the names of constants, so the fallback on them is the last resort. */
+        long rank() {
+            return (long) misfit() + (failure == null && differences.readByName == null ? 0 : Integer.MAX_VALUE);
         }
-        if (failure instanceof JacksonException problem) {
-            message.append(propertyOf(problem));
-            if (problem.getLocation() != null) {
-                message.append(" at line ")
-                        .append(problem.getLocation().getLineNr())
-                        .append(", column ")
-                        .append(problem.getLocation().getColumnNr());
-            }
-        }
-        if (failure instanceof InvalidDefinitionException definition && definition.getType() != null) {
-            message.append(remedy(definition.getType().getRawClass()));
-        } else if (failure instanceof MismatchedInputException mismatch
-                && mismatch.getTargetType() != null
-                && mismatch.getOriginalMessage().contains("no delegate- or property-based Creator")) {
-            message.append(remedy(mismatch.getTargetType()));
-        } else if (failure instanceof InvalidFormatException invalid
-                && invalid.getTargetType() != null
-                && invalid.getTargetType().isEnum()) {
-            message.append("; this node's ")
-                    .append(invalid.getTargetType().getName())
-                    .append(" lacks the stored constant, so deploy a new constant to all nodes before you use it");
-        }
-        return new UndecodableStateException(message.toString());
-    }
-
-    private static String remedy(Class<?> type) {
-        return "; Jackson cannot create a " + type.getName()
-                + (Modifier.isAbstract(type.getModifiers())
-                        ? ": name its subtypes with @JsonTypeInfo and @JsonSubTypes"
-                        : ": make it a record, or add a no-argument constructor or a @JsonCreator. With Lombok, use @Jacksonized and @Builder"
-                                + " of Lombok 1.18.44 or later, and add 'lombok.jacksonized.jacksonVersion += 3' to lombok.config. "
-                                + "With Kotlin, add tools.jackson.module:jackson-module-kotlin to the mapper");
-    }
-
-    /** Names the property that failed. Only names that a class declares appear, because other names are content. */
-    String propertyOf(JacksonException failure) {
-        StringBuilder path = new StringBuilder();
-        for (JacksonException.Reference step : failure.getPath()) {
-            String name = step.getPropertyName();
-            if (name != null && step.from() != null && plain.declares(step.from(), name)) {
-                path.append(path.isEmpty() ? "" : ".").append(name);
-            } else {
-                path.append("[]");
-            }
-        }
-        return path.isEmpty() ? "" : " in property '" + path + "'";
     }
 }

@@ -38,6 +38,9 @@ enum MapperSettings {
     /** No setting changes the JSON. This release writes this form. */
     NONE,
 
+    /** As {@link #NONE}, but no annotation omits null, empty or default values. */
+    COMPLETE,
+
     /** The mapper's features apply, as in release {@code 7b9415ca}. */
     FEATURES,
 
@@ -64,11 +67,11 @@ enum MapperSettings {
             .filter(feature -> feature.name().startsWith("TRUNCATE_TO_MSECS_"))
             .toArray(DateTimeFeature[]::new);
 
-    /** Returns whether these settings of the mapper can produce JSON that the preceding constant does not read. */
+    /** Returns whether these settings of the mapper can produce JSON that the preceding constants do not read. */
     boolean haveEffect(JsonMapper mapper) {
         SerializationConfig config = mapper.serializationConfig();
         return switch (this) {
-            case NONE -> true;
+            case NONE, COMPLETE -> true;
             case FEATURES -> resetFeatures(mapper.rebuild());
             case ALL ->
                 config.getPropertyNamingStrategy() != null
@@ -81,7 +84,7 @@ enum MapperSettings {
     /** Returns a builder for a copy of the mapper with these settings and the module. */
     JsonMapper.Builder copy(JsonMapper mapper, JacksonModule module) {
         JsonMapper.Builder builder = mapper.rebuild();
-        if (this == NONE) {
+        if (this == NONE || this == COMPLETE) {
             var unused = resetFeatures(builder);
         }
         if (this != ALL) {
@@ -101,7 +104,7 @@ enum MapperSettings {
                 .addModules(mapper.registeredModules().stream()
                         .filter(each -> !(each instanceof VersionTextModule))
                         .toList())
-                .annotationIntrospector(new ReportingUnknown(builder.annotationIntrospector()));
+                .annotationIntrospector(new Introspector(builder.annotationIntrospector(), this));
     }
 
     /** Sets the features to Jackson's defaults, and returns whether that changed one. */
@@ -189,11 +192,6 @@ enum MapperSettings {
         }
     }
 
-    /** Makes the mapper write null, empty and default values, whatever the annotations say. */
-    static JsonMapper.Builder omittingNothing(JsonMapper.Builder builder) {
-        return builder.annotationIntrospector(new OmittingNothing(builder.annotationIntrospector()));
-    }
-
     /** Returns the inclusion that annotations and overrides for single types declare for a property, in Jackson's order of precedence. */
     static JsonInclude.Value inclusion(MapperConfig<?> config, BeanDescription owner, BeanPropertyDefinition property) {
         return JsonInclude.Value.empty()
@@ -216,32 +214,26 @@ enum MapperSettings {
                 && !omitsValues(inclusion.getContentInclusion());
     }
 
-    /** Reports unknown properties even for classes that ignore them, because an update must keep them. */
-    private static final class ReportingUnknown extends AnnotationIntrospectorPair {
+    private static final class Introspector extends AnnotationIntrospectorPair {
 
         private static final long serialVersionUID = 1L;
 
-        ReportingUnknown(AnnotationIntrospector original) {
+        private final MapperSettings settings;
+
+        Introspector(AnnotationIntrospector original, MapperSettings settings) {
             super(AnnotationIntrospector.nopInstance(), original);
+            this.settings = settings;
         }
 
+        /** Reports unknown properties even for classes that ignore them, because an update must keep them. */
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated type) {
             return super.findPropertyIgnoralByName(config, type).withoutIgnoreUnknown();
         }
-    }
-
-    private static final class OmittingNothing extends AnnotationIntrospectorPair {
-
-        private static final long serialVersionUID = 1L;
-
-        OmittingNothing(AnnotationIntrospector original) {
-            super(AnnotationIntrospector.nopInstance(), original);
-        }
 
         @Override
         public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
-            return config instanceof SerializationConfig
+            return settings == COMPLETE && config instanceof SerializationConfig
                     ? JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS)
                     : super.findPropertyInclusion(config, annotated);
         }

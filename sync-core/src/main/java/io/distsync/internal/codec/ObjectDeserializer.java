@@ -5,15 +5,14 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationContextExt;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
 /** A decorator for the deserializer of a bean that has a JSON object of its own. An unwrapped bean has none. */
-abstract class ObjectDeserializer extends DelegatingDeserializer {
+final class ObjectDeserializer extends Decorator {
 
-    ObjectDeserializer(ValueDeserializer<?> delegate) {
-        super(delegate);
+    ObjectDeserializer(ValueDeserializer<?> delegate, Step step) {
+        super(delegate, step);
     }
 
     static boolean isAtObject(JsonParser parser) {
@@ -28,13 +27,13 @@ abstract class ObjectDeserializer extends DelegatingDeserializer {
     }
 
     /** Reads the bean from a buffer. Meanwhile, the context names the parser of the buffer, so that it tells the place of the read. */
-    final Object replay(TokenBuffer object, DeserializationContext context) {
+    static Object replay(ValueDeserializer<?> delegate, TokenBuffer object, DeserializationContext context) {
         JsonParser original = context.getParser();
         JsonParser parser = object.asParserOnFirstToken(context);
         DeserializationContextExt assignable = (DeserializationContextExt) context;
         assignable.assignParser(parser);
         try {
-            return _delegatee.deserialize(parser, context);
+            return delegate.deserialize(parser, context);
         } finally {
             assignable.assignParser(original);
         }
@@ -42,41 +41,30 @@ abstract class ObjectDeserializer extends DelegatingDeserializer {
 
     @Override
     @SuppressWarnings("unchecked") // Jackson declares the method for Object
-    public final ValueDeserializer<Object> unwrappingDeserializer(
-            DeserializationContext context, NameTransformer names) {
+    public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
         ValueDeserializer<?> unwrapping = _delegatee.unwrappingDeserializer(context, names);
-        return (ValueDeserializer<Object>) (unwrapping == _delegatee ? unwrapping : new Tracking(unwrapping, true));
+        return (ValueDeserializer<Object>) (unwrapping == _delegatee ? unwrapping : tracking(unwrapping, true));
     }
 
     /** Keeps the place of a read, which Jackson loses when it replays properties. An unwrapped bean has the place of its owner. */
-    static final class Tracking extends ObjectDeserializer {
-
-        private final boolean isUnwrapped;
-
-        Tracking(ValueDeserializer<?> delegate, boolean isUnwrapped) {
-            super(delegate);
-            this.isUnwrapped = isUnwrapped;
-        }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new Tracking(delegate, isUnwrapped);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
+    static ObjectDeserializer tracking(ValueDeserializer<?> original, boolean isUnwrapped) {
+        return new ObjectDeserializer(original, (delegate, parser, context) -> {
             if (!StoredProperties.isRecording(context) || !isAtObject(parser)) {
-                return super.deserialize(parser, context);
+                return delegate.deserialize(parser, context);
             }
             TokenBuffer object = buffer(parser, context);
             if (parser.currentToken() == null) {
                 object.writeEndObject(); // Jackson 3.0 leaves the object of an unwrapped record open.
             }
-            return replay(
-                    isUnwrapped
-                            ? object.overrideParentContext(context.getParser().streamReadContext())
-                            : object,
-                    context);
-        }
+            if (isUnwrapped) {
+                object.overrideParentContext(context.getParser().streamReadContext());
+            }
+            return replay(delegate, object, context);
+        });
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
+        return new ObjectDeserializer(delegate, step);
     }
 }

@@ -11,7 +11,6 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.util.TokenBuffer;
 
@@ -30,7 +29,21 @@ final class StoredEnums extends DeserializationProblemHandler {
 
     /** Returns the modifier that reads a number as a code if the enum has texts as codes. Jackson never writes the positions of such an enum. */
     static ValueDeserializerModifier numericCodes() {
-        return new NumericCodes();
+        return new ValueDeserializerModifier() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public ValueDeserializer<?> modifyEnumDeserializer(
+                    DeserializationConfig config,
+                    JavaType type,
+                    BeanDescription.Supplier bean,
+                    ValueDeserializer<?> original) {
+                AnnotatedMember code = bean.get().findJsonValueAccessor();
+                return original instanceof EnumDeserializer && code != null && code.getRawType() == String.class
+                        ? new Decorator(original, StoredEnums::readNumberAsText)
+                        : original;
+            }
+        };
     }
 
     @Override
@@ -53,42 +66,13 @@ final class StoredEnums extends DeserializationProblemHandler {
         return text.matches("\\d+") ? NOT_HANDLED : handleWeirdStringValue(context, type, text, failure);
     }
 
-    private static final class NumericCodes extends ValueDeserializerModifier {
-
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public ValueDeserializer<?> modifyEnumDeserializer(
-                DeserializationConfig config,
-                JavaType type,
-                BeanDescription.Supplier description,
-                ValueDeserializer<?> original) {
-            AnnotatedMember code = description.get().findJsonValueAccessor();
-            return original instanceof EnumDeserializer && code != null && code.getRawType() == String.class
-                    ? new NumberAsText(original)
-                    : original;
+    private static Object readNumberAsText(
+            ValueDeserializer<?> delegate, JsonParser parser, DeserializationContext context) {
+        if (!parser.hasToken(JsonToken.VALUE_NUMBER_INT)) {
+            return delegate.deserialize(parser, context);
         }
-    }
-
-    private static final class NumberAsText extends DelegatingDeserializer {
-
-        NumberAsText(ValueDeserializer<?> delegate) {
-            super(delegate);
-        }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new NumberAsText(delegate);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
-            if (!parser.hasToken(JsonToken.VALUE_NUMBER_INT)) {
-                return super.deserialize(parser, context);
-            }
-            TokenBuffer text = context.bufferForInputBuffering(parser);
-            text.writeString(parser.getString());
-            return super.deserialize(text.asParserOnFirstToken(context), context);
-        }
+        TokenBuffer text = context.bufferForInputBuffering(parser);
+        text.writeString(parser.getString());
+        return delegate.deserialize(text.asParserOnFirstToken(context), context);
     }
 }

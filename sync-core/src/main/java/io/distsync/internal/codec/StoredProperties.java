@@ -19,6 +19,7 @@ import tools.jackson.core.TokenStreamContext;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JacksonModule.SetupContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
@@ -38,10 +39,18 @@ final class StoredProperties {
     private final AtomicLong differences = new AtomicLong();
     private final Function<Class<?>, ClassLayout> layouts;
     private final UnaryOperator<Class<?>> productOf;
+    private final Flags flags;
+    private final Omissions omissions;
 
-    StoredProperties(Function<Class<?>, ClassLayout> layouts, UnaryOperator<Class<?>> productOf) {
+    StoredProperties(
+            Function<Class<?>, ClassLayout> layouts,
+            UnaryOperator<Class<?>> productOf,
+            Flags flags,
+            Omissions omissions) {
         this.productOf = productOf;
         this.layouts = layouts;
+        this.flags = flags;
+        this.omissions = omissions;
     }
 
     /** Returns a counter that increases whenever a read finds an unknown or missing property. */
@@ -49,15 +58,11 @@ final class StoredProperties {
         return differences.get();
     }
 
-    DeserializationProblemHandler unknown() {
-        return new Unknown();
+    void setUp(SetupContext context) {
+        context.addHandler(new Unknown()).addValueInstantiators(new Missing());
     }
 
-    ValueInstantiators missing() {
-        return new Missing();
-    }
-
-    /** Returns the instantiator that {@link #missing()} has wrapped. */
+    /** Returns the instantiator that this class has wrapped. */
     static ValueInstantiator original(ValueInstantiator instantiator) {
         return instantiator instanceof Instantiator wrapper ? wrapper.original() : instantiator;
     }
@@ -69,7 +74,7 @@ final class StoredProperties {
     /** Returns whether this read accepts the name of a constant that has another text, and records that. */
     static boolean readsNameOf(Class<?> enumType, DeserializationContext context) {
         Differences recorded = recorded(context);
-        if (recorded == null || !recorded.readsEnumNames) {
+        if (recorded == null) {
             return false;
         }
         recorded.readByName = enumType;
@@ -79,78 +84,50 @@ final class StoredProperties {
     /** Records the unknown properties of one read, and supplies values for missing properties. */
     static final class Differences {
 
-        private final IdentityHashMap<Object, Set<String>> unknown = new IdentityHashMap<>();
-        private int unknownCount;
+        /** Stands for a read that has found none. No read records into it. */
+        static final Differences NONE = new Differences(Optional::empty, false);
+
+        /** The undeclared names by their bean. A type without properties has none. */
+        final IdentityHashMap<Object, Set<String>> unknown = new IdentityHashMap<>();
+
+        int unknownCount;
+        boolean hasMissing;
+
+        /** A missing property that may have been omitted, and whose initial value differs from that. */
+        @Nullable
+        String ambiguous;
+
+        /** A missing property that has taken another value from the initial value than it would have without one. */
+        @Nullable
+        String replaced;
+
+        /** An enum of which a constant was found only by its name. */
+        @Nullable
+        Class<?> readByName;
+
         private final Lazy<Optional<Outline>> initial;
-        private final Omissions omissions;
         private final boolean replacesNull;
-        private final boolean readsEnumNames;
-        private @Nullable String ambiguous;
-        private @Nullable String replaced;
-        private @Nullable Class<?> readByName;
-        private boolean hasMissing;
         private boolean supplying;
 
         /**
          * @param initial supplies the initial value of the topic as JSON, if there is one
          * @param replacesNull whether a missing collection or string without an initial value is empty
-         * @param readsEnumNames whether the name of a constant stands for a constant that has another text
          */
-        Differences(
-                Supplier<Optional<Outline>> initial,
-                Omissions omissions,
-                boolean replacesNull,
-                boolean readsEnumNames) {
-            this.readsEnumNames = readsEnumNames;
+        Differences(Supplier<Optional<Outline>> initial, boolean replacesNull) {
             this.initial = new Lazy<>(initial);
-            this.omissions = omissions;
             this.replacesNull = replacesNull;
-        }
-
-        /** Returns a missing property that may have been omitted, and whose initial value differs from that. */
-        @Nullable
-        String ambiguous() {
-            return ambiguous;
-        }
-
-        /** Returns a missing property that has taken another value from the initial value than it would have without one. */
-        @Nullable
-        String replaced() {
-            return replaced;
-        }
-
-        /** Returns an enum of which a constant was found only by its name. */
-        @Nullable
-        Class<?> readByName() {
-            return readByName;
-        }
-
-        boolean hasMissing() {
-            return hasMissing;
-        }
-
-        int unknownCount() {
-            return unknownCount;
-        }
-
-        /**
-         * Returns the stored property names that the bean's type does not declare. The set is empty for a type without
-         * properties.
-         */
-        Set<String> unknownTo(Object bean) {
-            return unknown.getOrDefault(bean, Set.of());
         }
 
         private @Nullable Object missing(
                 DeserializationContext context,
                 SettableBeanProperty property,
-                Function<Outline, @Nullable JsonNode> findInitial) {
+                Omissions.Meaning meaning,
+                Supplier<@Nullable JsonNode> findInitial) {
             if (supplying) {
                 return null; // the initial value lacks the property, too
             }
-            JsonNode value = initial.get().map(findInitial).orElse(null);
+            JsonNode value = findInitial.get();
             JavaType type = property.getType();
-            Omissions.Meaning meaning = omissions.ofMissing(type);
             boolean hasInitial = value != null && !value.isNull();
             if (hasInitial && meaning != Omissions.Meaning.ADDED && !isBlank(Objects.requireNonNull(value))) {
                 ambiguous = property.getName();
@@ -215,7 +192,8 @@ final class StoredProperties {
                 Object beanOrClass,
                 String name) {
             if (layouts.apply(productOf.apply(deserializer.handledType())).derives(name)) {
-                return false;
+                parser.skipChildren();
+                return true;
             }
             differences.incrementAndGet();
             Differences recorded = recorded(context);
@@ -282,9 +260,7 @@ final class StoredProperties {
                 DeserializationContext context, SettableBeanProperty[] properties, PropertyValueBuffer values) {
             for (SettableBeanProperty property : properties) {
                 if (!values.hasParameter(property) && !mayBeOmitted(property)) {
-                    differences.incrementAndGet();
-                    Differences recorded = recorded(context);
-                    Object value = recorded == null ? null : supply(recorded, context, property);
+                    Object value = supply(context, property);
                     if (value != null) {
                         values.assignParameter(property, value);
                     }
@@ -295,24 +271,40 @@ final class StoredProperties {
 
         /** A primitive is never null or absent, and only a serializer of the application can call it empty. */
         private boolean mayBeOmitted(SettableBeanProperty property) {
-            Include inclusion = omittedOnPurpose.get(property.getName());
+            Include inclusion = omittedOnPurpose.get(flags.writtenName(property));
             if (inclusion == null || !property.getType().isPrimitive()) {
                 return inclusion != null;
             }
             if (inclusion == Include.NON_EMPTY) {
                 ClassLayout.Property written = layouts.apply(owner()).property(property.getName());
-                return written != null && written.hasCustomHandler();
+                return written != null && !written.handlers().isEmpty();
             }
             return inclusion != Include.NON_NULL && inclusion != Include.NON_ABSENT;
         }
 
-        private @Nullable Object supply(
-                Differences recorded, DeserializationContext context, SettableBeanProperty property) {
-            recorded.hasMissing |= !layouts.apply(owner()).isFormerName(property.getName());
-            return recorded.missing(context, property, initial -> {
-                Outline.Part object = find(initial.root(), context.getParser().streamReadContext());
+        /** The first read only counts a missing property. An ignored one needs no second read, unless it is empty instead of null. */
+        private @Nullable Object supply(DeserializationContext context, SettableBeanProperty property) {
+            ClassLayout layout = layouts.apply(owner());
+            boolean isIgnored = layout.ignores(property.getName());
+            Omissions.Meaning meaning = omissions.ofMissing(property.getType());
+            Differences recorded = recorded(context);
+            if (recorded == null) {
+                if (!isIgnored || meaning == Omissions.Meaning.EMPTY) {
+                    differences.incrementAndGet();
+                }
+                return null;
+            }
+            recorded.hasMissing |= !layout.isFormerName(property.getName());
+            return recorded.missing(context, property, meaning, () -> {
+                Outline.Part object = isIgnored
+                        ? null
+                        : recorded.initial
+                                .get()
+                                .map(initial ->
+                                        find(initial.root(), context.getParser().streamReadContext()))
+                                .orElse(null);
                 return object != null && object.isBean() && isOrUnwraps(object.type(), owner())
-                        ? object.json().get(property.getName())
+                        ? object.json().get(flags.writtenName(property))
                         : null;
             });
         }

@@ -8,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonParser;
-import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
@@ -34,7 +32,10 @@ final class UnknownProperties {
 
     /** Returns the modifier that tells this class where the JSON of each object begins and ends. */
     static ValueDeserializerModifier collector() {
-        return new Collector();
+        return Decorator.modifier((description, original) ->
+                original instanceof BeanDeserializerBase || original.getDelegatee() instanceof BeanDeserializerBase
+                        ? new ObjectDeserializer(original, UnknownProperties::collect)
+                        : original);
     }
 
     /** Consumes the parser's current value, and returns whether it did. */
@@ -57,41 +58,15 @@ final class UnknownProperties {
         return owner == null ? List.of() : owner.properties();
     }
 
-    private static final class Collector extends ValueDeserializerModifier {
-
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public ValueDeserializer<?> modifyDeserializer(
-                DeserializationConfig config, BeanDescription.Supplier description, ValueDeserializer<?> original) {
-            return original instanceof BeanDeserializerBase || original.getDelegatee() instanceof BeanDeserializerBase
-                    ? new Collecting(original)
-                    : original;
+    private static Object collect(ValueDeserializer<?> delegate, JsonParser parser, DeserializationContext context) {
+        UnknownProperties unknown = (UnknownProperties) context.getAttribute(UnknownProperties.class);
+        unknown.open.push(new LinkedHashMap<>());
+        Object bean = delegate.deserialize(parser, context);
+        Owner owner = new Owner(bean, List.copyOf(unknown.open.pop().values()));
+        if (bean != null && !owner.properties().isEmpty()) {
+            unknown.owners.add(owner);
+            unknown.byBean.put(bean, owner);
         }
-    }
-
-    private static final class Collecting extends ObjectDeserializer {
-
-        Collecting(ValueDeserializer<?> delegate) {
-            super(delegate);
-        }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new Collecting(delegate);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
-            UnknownProperties unknown = (UnknownProperties) context.getAttribute(UnknownProperties.class);
-            unknown.open.push(new LinkedHashMap<>());
-            Object bean = super.deserialize(parser, context);
-            Owner owner = new Owner(bean, List.copyOf(unknown.open.pop().values()));
-            if (bean != null && !owner.properties().isEmpty()) {
-                unknown.owners.add(owner);
-                unknown.byBean.put(bean, owner);
-            }
-            return bean;
-        }
+        return bean;
     }
 }

@@ -1,20 +1,20 @@
 package io.distsync.internal.codec;
 
+import io.distsync.internal.codec.ClassLayout.Property;
+import io.distsync.internal.codec.Difference.Grade;
 import io.distsync.internal.value.ApplicationFields;
-import io.distsync.internal.value.Classes;
 import io.distsync.internal.value.Containers;
-import io.distsync.internal.value.Content;
 import io.distsync.internal.value.Fields;
 import java.lang.reflect.Field;
-import java.net.URL;
-import java.util.ArrayDeque;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,159 +23,187 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a value with its decoded copy, field by field. It does not trust {@code equals} outside the JDK, because
- * many classes have none or compare only an id. An instance serves one comparison.
- *
- * <p>This class tolerates no conversion and knows no codec. {@link JsonComparison} relaxes it.
+ * Compares a value with its decoded copy, field by field, and finds the first difference of the highest {@link Grade}. It does not
+ * trust {@code equals} outside the JDK, because many classes have none or compare only an id.
  */
-class ValueComparison {
-
-    /** The pairs that match or are being compared. They end the recursion in a cycle. */
-    private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
+final class ValueComparison {
 
     /**
-     * The first part that differs. The path and the reason contain names and types, but no values.
+     * What the enclosing fields say about a part.
      *
-     * @param changesClass whether the part is read as an instance of another class
+     * @param ceiling the highest possible grade, which ends the search
+     * @param isRead whether Jackson creates the part. Otherwise a constructor does, so that it may be a tool such as a formatter
+     * @param property the nearest enclosing property
      */
-    record Difference(String path, String reason, boolean changesClass) {
+    private record Scope(
+            Grade ceiling, boolean isRead, @Nullable Property property) {}
 
-        Difference(String path, String reason) {
-            this(path, reason, false);
-        }
+    private record Visit(Object read, @Nullable Difference result) {}
 
-        /** Returns whether the compared value or its elements differ, but neither their class nor a property of theirs. */
-        boolean isOfContent() {
-            return !changesClass && path.replace("[]", "").isEmpty();
-        }
+    /** Is {@code null} if the copy must be exact. */
+    private final @Nullable Conversions conversions;
 
-        Difference in(String parent) {
-            return new Difference(
-                    parent + (path.isEmpty() || path.startsWith("[") ? "" : ".") + path, reason, changesClass);
-        }
+    /** The pairs that have been or are being compared, by their ceiling. They end the recursion in a cycle. */
+    private final Map<Grade, IdentityHashMap<Object, Visit>> visits = new EnumMap<>(Grade.class);
 
-        @Override
-        public String toString() {
-            return (path.isEmpty() ? "the value " : "property '" + path + "' ") + reason;
-        }
+    private Scope scope;
+
+    private ValueComparison(@Nullable Conversions conversions) {
+        this.conversions = conversions;
+        this.scope = new Scope(Grade.ALTERED, conversions != null, null);
     }
 
-    /** Returns the first difference, or {@code null} if the copy matches. */
-    final @Nullable Difference compare(@Nullable Object written, @Nullable Object read) {
+    /** Returns the first difference, or {@code null}. It tolerates no conversion, and works for every codec. */
+    static @Nullable Difference exact(Object written, Object read) {
+        return new ValueComparison(null).compare(written, read);
+    }
+
+    /** Returns the worst difference that is neither an ignored field nor one of the form's {@link Conversions}, or {@code null}. */
+    static @Nullable Difference inJson(JsonForm<?> form, Object written, Object read) {
+        return new ValueComparison(new Conversions(form)).compare(written, read);
+    }
+
+    private @Nullable Difference compare(@Nullable Object written, @Nullable Object read) {
         if (written == read) {
             return null;
+        } else if (written == null || read == null) {
+            return compareConverted(written, read);
+        } else if (ApplicationFields.isLeaf(written.getClass())) {
+            return compareLeaves(written, read);
         }
-        if (written == null || read == null) {
-            return acceptsConversion(written, read) ? null : changed(written, read);
+        Map<Object, Visit> known = visits.computeIfAbsent(scope.ceiling(), ceiling -> new IdentityHashMap<>(4));
+        Visit earlier = known.get(written);
+        if (earlier != null && earlier.read() == read && !endsSearch(earlier.result())) {
+            return earlier.result();
         }
-        if (written instanceof Optional<?> one && read instanceof Optional<?> other) {
-            return compare(one.orElse(null), other.orElse(null));
-        }
-        if (written instanceof AtomicReference<?> one && read instanceof AtomicReference<?> other) {
-            return compare(one.get(), other.get());
-        }
-        if (ApplicationFields.isLeaf(written.getClass())) {
-            return areEqualLeaves(written, read) || acceptsConversion(written, read) ? null : changed(written, read);
-        }
-        if (visited.put(written, read) == read) {
-            return null;
-        }
+        known.put(written, new Visit(read, null));
         Difference difference = compareComposites(written, read);
         if (difference != null) {
-            visited.remove(written);
+            known.put(written, new Visit(read, difference));
         }
         return difference;
     }
 
-    /** Returns whether the codec may turn the value into this different one. */
-    boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
-        return false;
+    private boolean endsSearch(@Nullable Difference difference) {
+        return difference != null && difference.grade() == scope.ceiling();
     }
 
-    /** Returns whether the copy may be another kind of collection, such as a list for a set. */
-    boolean acceptsOtherCollection() {
-        return false;
+    private @Nullable Difference compareLeaves(Object written, Object read) {
+        if (written instanceof Optional<?> one && read instanceof Optional<?> other) {
+            return compare(one.orElse(null), other.orElse(null));
+        } else if (written instanceof AtomicReference<?> one && read instanceof AtomicReference<?> other) {
+            return compare(one.get(), other.get());
+        } else if (written instanceof Map.Entry<?, ?> one && read instanceof Map.Entry<?, ?> other) {
+            return compareEntries(one, other);
+        } else if (!JdkObjects.areEqual(written, read)) {
+            return compareConverted(written, read);
+        } else if (!scope.isRead() || JdkObjects.isKnown(written) || hasCustomHandler(written)) {
+            return null;
+        }
+        String reason = "(" + written.getClass().getName() + ") has a class that JSON is not known to preserve";
+        return new Difference(reason, Difference.JDK_REMEDY, scope.ceiling());
     }
 
-    private static boolean areEqualLeaves(Object written, Object read) {
-        if (written.getClass() != read.getClass()) {
-            return written.equals(read) && read.equals(written);
+    private boolean hasCustomHandler(Object part) {
+        Customizations custom = Objects.requireNonNull(conversions).form().customizations();
+        Property property = scope.property();
+        return !custom.handlersOf(part.getClass()).isEmpty()
+                || (property != null && !custom.handlersOf(property).isEmpty());
+    }
+
+    /** Grades two parts that differ. A handler for a whole class explains only the change that it makes to the scalar alone. */
+    private @Nullable Difference compareConverted(@Nullable Object written, @Nullable Object read) {
+        if (conversions == null) {
+            return Difference.between(written, read, Grade.ALTERED);
         }
-        if (written instanceof URL
-                || !ApplicationFields.definesEquals(written.getClass())) { // URL.equals resolves host names
-            boolean hasText = written instanceof Number
-                    || written instanceof CharSequence
-                    || written instanceof AtomicBoolean
-                    || written instanceof Pattern
-                    || written instanceof URL;
-            return !hasText || written.toString().equals(read.toString());
+        boolean isAltered = scope.ceiling() == Grade.ALTERED && !conversions.isAtMostRounded(written, read);
+        if (!isAltered && conversions.agree(written, read)) {
+            return null;
         }
-        return Objects.deepEquals(written, read);
+        JsonForm<?> form = conversions.form();
+        Difference difference = Difference.between(written, read, isAltered ? Grade.ALTERED : Grade.UNEXPLAINED);
+        String handlers = written != null && ApplicationFields.isScalar(written.getClass())
+                ? form.customizations().handlersOf(written.getClass())
+                : "";
+        return written != null && !handlers.isEmpty() && form.readsBack(form.typeOf(written.getClass()), written, read)
+                ? difference.causedBy(handlers)
+                : difference;
     }
 
     private @Nullable Difference compareComposites(Object written, Object read) {
         if (written.getClass().isArray()
                 && written.getClass().getComponentType().isPrimitive()) {
-            return Objects.deepEquals(written, read) || acceptsConversion(written, read)
-                    ? null
-                    : changed(written, read);
+            return Objects.deepEquals(written, read) ? null : compareConverted(written, read);
         }
-        Difference difference;
-        if (written instanceof Map<?, ?> one && read instanceof Map<?, ?> other) {
-            difference = compareMaps(one, other);
-        } else if (Containers.isSequence(written) && Containers.isSequence(read)) {
-            difference = compareCollections(Containers.elements(written), Containers.elements(read));
-        } else if (written.getClass() == read.getClass()) {
-            return compareObjects(written, read);
-        } else {
-            return acceptsConversion(written, read) ? null : changed(written, read);
+        boolean areMaps = written instanceof Map && read instanceof Map;
+        if (!areMaps && !(Containers.isSequence(written) && Containers.isSequence(read))) {
+            return written.getClass() == read.getClass()
+                    ? compareObjects(written, read)
+                    : compareConverted(written, read);
         }
-        Optional<String> lostOrder = difference != null && (read instanceof SortedMap || read instanceof SortedSet)
-                ? Content.of(written).behaviourMissingFrom(read)
-                : Optional.empty();
-        if (lostOrder.isPresent()) {
-            return new Difference("", "changes its order, because " + lostOrder.get());
-        }
-        if (difference == null && !acceptsOtherCollection() && !kind(written).equals(kind(read))) {
-            return changed(written, read);
-        }
-        if (difference == null && ApplicationFields.extendsJdkCollection(written.getClass())) {
-            return written.getClass() == read.getClass() ? compareFields(written, read) : changed(written, read);
-        }
-        return difference;
-    }
-
-    /** Compares two instances of one class. */
-    @Nullable
-    Difference compareObjects(Object written, Object read) {
-        return compareFields(written, read);
-    }
-
-    final @Nullable Difference compareFields(Object written, Object read) {
-        List<Field> fields = ApplicationFields.of(written.getClass());
-        if (fields.isEmpty() && ApplicationFields.definesEquals(written.getClass()) && !written.equals(read)) {
-            return changed(written, read); // the module of the class may hide its fields
-        }
-        for (Field field : fields) {
-            Difference difference = compareField(field, written, read);
-            if (difference != null) {
-                return difference.in(field.getName());
+        Difference difference = compareElements(written, read);
+        if (conversions == null || (difference != null && (read instanceof SortedMap || read instanceof SortedSet))) {
+            String rule = Containers.ruleOf(written);
+            if (rule != null && !rule.equals(Containers.ruleOf(read))) {
+                return new Difference(rule, "", scope.ceiling());
             }
         }
-        return null;
+        if (difference == null && conversions == null && !kind(written).equals(kind(read))) {
+            return Difference.between(written, read, Grade.ALTERED);
+        }
+        if (endsSearch(difference) || !ApplicationFields.extendsJdkCollection(written.getClass())) {
+            return difference;
+        }
+        return worse(
+                difference,
+                written.getClass() == read.getClass()
+                        ? compareFields(written, read)
+                        : Difference.between(written, read, scope.ceiling()));
     }
 
-    /** Compares one field of two instances of a class. */
-    @Nullable
-    Difference compareField(Field field, Object written, Object read) {
+    private static @Nullable Difference worse(@Nullable Difference first, @Nullable Difference second) {
+        return Difference.exceeds(second, first) ? second : first;
+    }
+
+    // --- objects ----------------------------------------------------------------------------------------------------
+
+    private @Nullable Difference compareObjects(Object written, Object read) {
+        if (conversions == null || conversions.form().layout(written.getClass()).isBean()) {
+            return compareFields(written, read);
+        }
+        // A serializer writes the object as a whole.
+        Difference difference = written.equals(read) ? null : compareFields(written, read);
+        if (difference == null || (difference.grade() != Grade.ALTERED && conversions.haveSameJson(written, read))) {
+            return null;
+        }
+        return Difference.between(written, read, difference.grade())
+                .causedBy(conversions.form().customizations().handlersOf(written.getClass()))
+                .in(difference.path());
+    }
+
+    private @Nullable Difference compareFields(Object written, Object read) {
+        List<Field> fields = ApplicationFields.of(written.getClass());
+        if (fields.isEmpty() && ApplicationFields.definesEquals(written.getClass()) && !written.equals(read)) {
+            return Difference.between(written, read, scope.ceiling()); // The module of the class may hide its fields.
+        }
+        Difference worst = null;
+        Scope outer = scope;
+        for (int i = 0; i < fields.size() && !endsSearch(worst); i++) {
+            Field field = fields.get(i);
+            Difference difference = conversions == null
+                    ? compareField(field, written, read)
+                    : compareInJson(conversions, field, written, read);
+            scope = outer;
+            worst = worse(worst, difference == null ? null : difference.in(field.getName()));
+        }
+        return worst;
+    }
+
+    private @Nullable Difference compareField(Field field, Object written, Object read) {
         Difference difference = compare(Fields.read(field, written), Fields.read(field, read));
         return difference == null || isCache(field, written, read) ? null : difference;
     }
@@ -189,136 +217,179 @@ class ValueComparison {
         return Objects.equals(Fields.read(field, written), Fields.read(field, read));
     }
 
-    private @Nullable Difference compareMaps(Map<?, ?> written, Map<?, ?> read) {
-        if (written.size() != read.size()) {
-            return new Difference("", "is read back with " + read.size() + " of " + written.size() + " entries");
+    /** Compares a field in its own scope, which the caller ends. */
+    private @Nullable Difference compareInJson(Conversions json, Field field, Object written, Object read) {
+        ClassLayout layout = json.form().layout(written.getClass());
+        Property property = layout.propertyOf(field);
+        Property enclosing = scope.property();
+        if (property == null) {
+            scope = new Scope(layout.isBean() ? Grade.UNEXPLAINED : scope.ceiling(), false, enclosing);
+            return layout.ignores(field) ? null : compareHiddenField(json.form(), field, written, read);
         }
-        Difference difference = written instanceof SortedMap && read instanceof SortedMap
-                ? compareInOrder(written.entrySet(), read.entrySet(), this::compareEntries)
-                : compareInAnyOrder(written.entrySet(), read.entrySet(), Map.Entry::getKey, this::compareEntries);
-        return difference == null ? null : difference.in("[]");
+        Object value = Fields.read(field, written);
+        if (value == null && property.replacesNull()) {
+            return null;
+        }
+        boolean mayChange = (enclosing != null && enclosing.omits(property.name()))
+                || Conversions.hasChosenFormat(property, written, read);
+        scope = new Scope(
+                mayChange ? Grade.UNEXPLAINED : scope.ceiling(), scope.isRead() && property.isReadable(), property);
+        // The getter of a class may fill its field on the first call, or supply a default for null.
+        Object shown = property.valueIn(read);
+        Difference difference = value == null && !written.getClass().isRecord()
+                ? compare(property.valueIn(written), shown)
+                : compare(value, Fields.read(field, read));
+        if (difference == null
+                || (difference.grade() != Grade.ALTERED
+                        && property.isConverted()
+                        && json.haveSameJson(property, written, read))) {
+            return null;
+        } else if (!property.isReadable()) {
+            return Fields.isFinal(field) && !written.getClass().isRecord()
+                    ? difference.orRemedy("remove its final modifier, or add a constructor parameter with its name")
+                    : difference;
+        }
+        Customizations custom = json.form().customizations();
+        String handlers = custom.handlersOf(property, written);
+        if (handlers.isEmpty()
+                && difference.grade() == Grade.ALTERED
+                && difference.remedy().isEmpty()) {
+            handlers =
+                    custom.handlersOf(property.accessor().getType()); // It may depend on an annotation of the property.
+        }
+        return difference.isOfContent() ? difference.causedBy(handlers) : difference;
     }
+
+    private @Nullable Difference compareHiddenField(JsonForm<?> form, Field field, Object written, Object read) {
+        if (compareField(field, written, read) == null || isLazyTool(field, written, read)) {
+            return null;
+        }
+        var unused = form.treeOf(read); // A getter may fill the field on its first call.
+        Difference difference = compareField(field, written, read);
+        if (difference == null) {
+            return null;
+        }
+        for (Property flag : form.layout(written.getClass()).properties()) {
+            if (flag.accessor().getName().equals(field.getName())) {
+                String remedy = "add @JsonProperty(\"" + flag.name() + "\") to the field, or rename the field";
+                return new Difference("is written as '" + flag.name() + "', and not read", remedy, difference.grade());
+            }
+        }
+        String remedy = "give it a getter that Jackson writes, or declare it transient if it may be lost";
+        return new Difference("is a field that is not stored", remedy, difference.grade());
+    }
+
+    /**
+     * Returns whether the field holds a JDK object that the copy has not needed yet, such as a compiled pattern. For a
+     * field with data, equal objects prove nothing, because {@code equals} may compare only an id.
+     */
+    private static boolean isLazyTool(Field field, Object written, Object read) {
+        Class<?> type = field.getType();
+        boolean mayHoldData = !ApplicationFields.isLeaf(type)
+                || ApplicationFields.isScalar(type)
+                || type == Object.class
+                || type == Optional.class;
+        return !mayHoldData && Fields.read(field, read) == null && written.equals(read);
+    }
+
+    // --- containers -------------------------------------------------------------------------------------------------
 
     private @Nullable Difference compareEntries(Map.Entry<?, ?> written, Map.Entry<?, ?> read) {
         Object key = written.getKey();
         if (key != null && !(key instanceof String) && read.getKey() instanceof String) {
-            return new Difference(
-                    "",
-                    "has a key of " + key.getClass().getName()
-                            + " that is read back as a string; declare the type of the map's keys",
-                    true);
+            String reason = "has a key of " + key.getClass().getName() + " that is read back as a string";
+            return new Difference("", reason, "declare the type of the map's keys", scope.ceiling(), true);
         }
-        Difference difference = compare(key, read.getKey());
-        return difference != null ? difference : compare(written.getValue(), read.getValue());
+        Difference ofKey = compare(key, read.getKey());
+        if (ofKey != null && key != null && !ApplicationFields.isLeaf(key.getClass())) {
+            ofKey = ofKey.orRemedy(Failures.remedyForKey(key.getClass()));
+        }
+        return endsSearch(ofKey) ? ofKey : worse(ofKey, compare(written.getValue(), read.getValue()));
     }
 
-    private @Nullable Difference compareCollections(Collection<?> written, Collection<?> read) {
+    /** Compares two maps, or two collections or arrays. */
+    private @Nullable Difference compareElements(Object container, Object copy) {
+        Collection<?> written = elementsOf(container);
+        Collection<?> read = elementsOf(copy);
         if (written.size() != read.size()) {
-            return new Difference("", "is read back with " + read.size() + " of " + written.size() + " elements");
+            String reason = "is read back with " + read.size() + " of " + written.size();
+            return new Difference(reason + (copy instanceof Map ? " entries" : " elements"), "", scope.ceiling());
         }
-        boolean isOrdered = (written instanceof SortedSet && read instanceof SortedSet)
-                || !(written instanceof Set || read instanceof Set || read instanceof PriorityQueue);
-        Difference difference = isOrdered
-                ? compareInOrder(written, read, this::compare)
-                : compareInAnyOrder(written, read, element -> element, this::compare);
-        return difference == null ? null : difference.in("[]");
+        boolean isOrdered = (container instanceof SortedMap && copy instanceof SortedMap)
+                || (container instanceof SortedSet && copy instanceof SortedSet)
+                || !(container instanceof Set
+                        || copy instanceof Set
+                        || copy instanceof Map
+                        || copy instanceof PriorityQueue);
+        Difference worst = isOrdered ? null : compareInAnyOrder(written, read);
+        Iterator<?> others = read.iterator();
+        for (Iterator<?> each = written.iterator(); isOrdered && each.hasNext() && !endsSearch(worst); ) {
+            worst = worse(worst, compare(each.next(), others.next()));
+        }
+        return worst == null ? null : worst.in("[]");
     }
 
-    private static <E> @Nullable Difference compareInOrder(
-            Collection<? extends E> written,
-            Collection<? extends E> read,
-            BiFunction<E, E, @Nullable Difference> comparison) {
-        Iterator<? extends E> others = read.iterator();
-        for (E element : written) {
-            Difference difference = comparison.apply(element, others.next());
-            if (difference != null) {
-                return difference;
-            }
-        }
-        return null;
+    private static Collection<?> elementsOf(Object container) {
+        return container instanceof Map<?, ?> map
+                ? map.entrySet().stream().map(SimpleImmutableEntry::new).toList()
+                : Containers.elements(container);
     }
 
     /** Pairs the elements by a hash of their content. Only an element that a conversion changed needs a search. */
-    private static <E> @Nullable Difference compareInAnyOrder(
-            Collection<? extends E> written,
-            Collection<? extends E> read,
-            Function<E, @Nullable Object> identity,
-            BiFunction<E, E, @Nullable Difference> comparison) {
-        Map<Integer, Deque<Optional<E>>> unmatched = new LinkedHashMap<>();
-        for (E element : read) {
-            unmatched
-                    .computeIfAbsent(
-                            ApplicationFields.contentHash(identity.apply(element)), hash -> new ArrayDeque<>(2))
-                    .add(Optional.ofNullable(element));
-        }
-        List<E> converted = new ArrayList<>();
-        for (E element : written) {
-            Deque<Optional<E>> similar = unmatched.get(ApplicationFields.contentHash(identity.apply(element)));
-            if (similar == null || similar.isEmpty() || removeMatch(element, similar, comparison) != null) {
+    @SuppressWarnings("JdkObsolete") // An element may be null.
+    private @Nullable Difference compareInAnyOrder(Collection<?> written, Collection<?> read) {
+        Map<Integer, List<@Nullable Object>> unmatched = new LinkedHashMap<>();
+        read.forEach(each -> unmatched
+                .computeIfAbsent(hashOf(each), hash -> new LinkedList<>())
+                .add(each));
+        List<@Nullable Object> converted = new ArrayList<>();
+        for (Object element : written) {
+            List<@Nullable Object> similar = unmatched.getOrDefault(hashOf(element), List.of());
+            if (similar.isEmpty() || removeMatch(element, similar, null) != null) {
                 converted.add(element);
             }
         }
-        Deque<Optional<E>> rest = new ArrayDeque<>();
+        List<@Nullable Object> rest = new LinkedList<>();
         unmatched.values().forEach(rest::addAll);
-        for (E element : converted) {
-            Deque<Optional<E>> similar = unmatched.get(ApplicationFields.contentHash(identity.apply(element)));
-            Difference difference = removeMatch(element, rest, comparison);
-            if (difference != null) {
-                Difference closest =
-                        similar == null || similar.isEmpty() ? null : removeMatch(element, similar, comparison);
-                return closest == null ? difference : closest;
+        Difference worst = null;
+        for (Object element : converted) {
+            Difference difference = removeMatch(element, rest, worst);
+            if (endsSearch(difference)) {
+                Difference closest = removeMatch(element, unmatched.getOrDefault(hashOf(element), List.of()), null);
+                return endsSearch(closest) ? closest : difference;
+            } else if (difference != null) {
+                worst = difference;
+                var unused = removeMatch(element, rest, worst);
             }
         }
-        return null;
+        return worst;
     }
 
-    /** Removes the first candidate that matches. If none does, it returns the difference from the first candidate. */
-    private static <E> @Nullable Difference removeMatch(
-            E element, Deque<Optional<E>> candidates, BiFunction<E, E, @Nullable Difference> comparison) {
-        Difference first = null;
-        for (Iterator<Optional<E>> each = candidates.iterator(); each.hasNext(); ) {
-            Difference difference = comparison.apply(element, each.next().orElse(null));
-            if (difference == null) {
+    private static int hashOf(@Nullable Object element) {
+        return ApplicationFields.contentHash(element instanceof Map.Entry<?, ?> entry ? entry.getKey() : element);
+    }
+
+    /** Removes the first candidate whose difference does not exceed the tolerated one. If there is none, it returns the least difference. */
+    private @Nullable Difference removeMatch(
+            @Nullable Object element, List<?> candidates, @Nullable Difference tolerated) {
+        Difference least = null;
+        for (Iterator<?> each = candidates.iterator(); each.hasNext(); ) {
+            Difference difference = compare(element, each.next());
+            if (!Difference.exceeds(difference, tolerated)) {
                 each.remove();
                 return null;
             }
-            first = first == null ? difference : first;
+            least = least == null || Difference.exceeds(least, difference) ? difference : least;
         }
-        return first;
+        return least;
     }
 
-    /** Returns what decides how a container behaves, apart from its content. */
+    /** Returns what decides how a container behaves, apart from its content and its rule. */
     private static List<Object> kind(Object container) {
-        Comparator<?> order = container instanceof SortedMap<?, ?> map
-                ? map.comparator()
-                : container instanceof SortedSet<?> set
-                        ? set.comparator()
-                        : container instanceof PriorityQueue<?> queue ? queue.comparator() : null;
+        Comparator<?> order = Containers.comparatorOf(container);
         return List.of(
                 container instanceof Set,
                 container.getClass().isArray(),
                 order == null ? Comparable.class : order.getClass());
-    }
-
-    static Difference changed(@Nullable Object written, @Nullable Object read) {
-        if (written != null && read != null && written.getClass() == read.getClass()) {
-            return new Difference("", "(" + written.getClass().getTypeName() + ") is read back as another value");
-        }
-        if (HibernateValues.isProxy(written)) {
-            return new Difference("", "is read back as " + typeOf(read) + HibernateValues.REMEDY, true);
-        }
-        boolean losesSubclass = read != null
-                && !Classes.isJdk(read.getClass())
-                && read.getClass().isInstance(written);
-        return new Difference(
-                "",
-                "(" + typeOf(written) + ") is read back as " + typeOf(read)
-                        + (losesSubclass ? "; name the subclasses with @JsonTypeInfo and @JsonSubTypes" : "")
-                        + (written != null && read instanceof Map ? "; declare its class instead of Object" : ""),
-                written != null && read != null && !(written instanceof Enum));
-    }
-
-    private static String typeOf(@Nullable Object value) {
-        return value == null ? "null" : value.getClass().getTypeName();
     }
 }

@@ -6,15 +6,12 @@ import java.util.List;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
-import tools.jackson.databind.deser.ValueDeserializerModifier;
-import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -32,7 +29,8 @@ public final class VersionTextModule extends SimpleModule {
     public VersionTextModule() {
         super("distsync-version-text");
         setSerializerModifier(new Writing());
-        setDeserializerModifier(new Reading());
+        setDeserializerModifier(Decorator.modifier((bean, ofNumbers) ->
+                bean.getBeanClass() == Version.class ? new Decorator(ofNumbers, VersionTextModule::read) : ofNumbers));
     }
 
     private static final class Writing extends ValueSerializerModifier {
@@ -46,61 +44,30 @@ public final class VersionTextModule extends SimpleModule {
                 return properties;
             }
             List<BeanPropertyWriter> all = new ArrayList<>(properties);
-            all.add(new TextWriter(properties.get(0)));
+            all.add(new BeanPropertyWriter(properties.get(0), PropertyName.construct(TEXT)) {
+                @Override
+                public void serializeAsProperty(Object version, JsonGenerator json, SerializationContext context) {
+                    json.writeStringProperty(TEXT, version.toString());
+                }
+            });
             return all;
         }
     }
 
-    private static final class TextWriter extends BeanPropertyWriter {
-
-        TextWriter(BeanPropertyWriter template) {
-            super(template, PropertyName.construct(TEXT));
-        }
-
-        @Override
-        public void serializeAsProperty(Object version, JsonGenerator json, SerializationContext context) {
-            json.writeStringProperty(TEXT, version.toString());
-        }
-    }
-
-    private static final class Reading extends ValueDeserializerModifier {
-
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public ValueDeserializer<?> modifyDeserializer(
-                DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> ofNumbers) {
-            return bean.getBeanClass() == Version.class ? new TextReader(ofNumbers) : ofNumbers;
-        }
-    }
-
-    private static final class TextReader extends DelegatingDeserializer {
-
-        TextReader(ValueDeserializer<?> ofNumbers) {
-            super(ofNumbers);
-        }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> ofNumbers) {
-            return new TextReader(ofNumbers);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
-            JsonNode json = context.readTree(parser);
-            JsonNode text = json.isString() ? json : json.path(TEXT);
-            if (text.isMissingNode() || text.isNull()) {
-                try (JsonParser numbers = context.treeAsTokens(json)) {
-                    numbers.nextToken();
-                    return super.deserialize(numbers, context);
-                }
+    private static Object read(ValueDeserializer<?> ofNumbers, JsonParser parser, DeserializationContext context) {
+        JsonNode json = context.readTree(parser);
+        JsonNode text = json.isString() ? json : json.path(TEXT);
+        if (text.isMissingNode() || text.isNull()) {
+            try (JsonParser numbers = context.treeAsTokens(json)) {
+                numbers.nextToken();
+                return ofNumbers.deserialize(numbers, context);
             }
-            String given = text.isString() ? text.stringValue() : text.toString();
-            try {
-                return Version.of(given);
-            } catch (IllegalArgumentException e) {
-                throw context.weirdStringException(given, Version.class, e.getMessage());
-            }
+        }
+        String given = text.isString() ? text.stringValue() : text.toString();
+        try {
+            return Version.of(given);
+        } catch (IllegalArgumentException e) {
+            throw context.weirdStringException(given, Version.class, e.getMessage());
         }
     }
 }

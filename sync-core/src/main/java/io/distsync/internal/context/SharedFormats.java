@@ -63,7 +63,9 @@ public final class SharedFormats {
 
         @Override
         public byte[] encode(T value) {
-            return Mutability.isImmutable(value) ? format.encode(value) : RoundTrips.encodeMutable(format, value);
+            return Mutability.isImmutable(value)
+                    ? format.encode(value)
+                    : RoundTrips.encodeMutable(format, value, () -> null);
         }
 
         @Override

@@ -91,7 +91,8 @@ final class Tree<V extends Tree.Keyed> {
     /** Returns the first values from a key on, as long as their keys have the prefix. */
     List<V> list(String prefix, String firstKey, int limit) {
         List<V> values = new ArrayList<>();
-        Predicate<V> collector = value -> value.key().startsWith(prefix) && values.add(value) && values.size() < limit;
+        Predicate<V> collector = value ->
+                (prefix.isEmpty() || value.key().startsWith(prefix)) && values.add(value) && values.size() < limit;
         var unused = visit(root, firstKey, collector);
         return values;
     }

@@ -118,7 +118,7 @@ public final class RawTopic {
         try {
             PayloadFormat<T> format = context.formats().format(value.getClass());
             byte[] bytes = RoundTrips.encodeWithoutLoss(format, value);
-            return () -> format.decode(bytes);
+            return bytes == null ? null : () -> format.decode(bytes);
         } catch (IllegalArgumentException e) {
             return null;
         }

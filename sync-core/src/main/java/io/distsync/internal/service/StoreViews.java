@@ -38,7 +38,7 @@ final class StoreViews<V> {
         String keyOf(Object key);
 
         /** Decodes a value for the application. */
-        V read(String key, Payload stored);
+        V read(Payload stored);
 
         /** Returns whether the stored value equals the object, or has the same fields. */
         boolean matches(@Nullable Payload stored, @Nullable Object other);
@@ -313,7 +313,7 @@ final class StoreViews<V> {
 
         @Override
         V elementOf(Entry stored) {
-            return map.read(stored.key(), stored.payload());
+            return map.read(stored.payload());
         }
 
         @Override
@@ -353,7 +353,7 @@ final class StoreViews<V> {
 
         @Override
         Map.Entry<String, V> elementOf(Entry stored) {
-            return new AbstractMap.SimpleEntry<>(stored.key(), map.read(stored.key(), stored.payload())) {
+            return new AbstractMap.SimpleEntry<>(stored.key(), map.read(stored.payload())) {
                 @Override
                 public V setValue(V value) {
                     map.replace(getKey(), value);

@@ -77,7 +77,7 @@ public final class Content {
         return root != null;
     }
 
-    /** Returns whether the object has a collection that has a comparator or evicts. */
+    /** Returns whether the object has a collection with a {@linkplain Containers#ruleOf rule}, such as a comparator. */
     public boolean hasBehaviour() {
         return !behaviours.isEmpty();
     }

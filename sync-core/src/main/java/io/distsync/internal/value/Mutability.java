@@ -133,7 +133,8 @@ public final class Mutability {
         return ApplicationFields.isLeaf(type) && KINDS.get(type) == Kind.ALWAYS_IMMUTABLE;
     }
 
-    static boolean isAlwaysImmutable(Class<?> type) {
+    /** Returns whether every instance of exactly this class is immutable. */
+    public static boolean isAlwaysImmutable(Class<?> type) {
         return KINDS.get(type) == Kind.ALWAYS_IMMUTABLE;
     }
 

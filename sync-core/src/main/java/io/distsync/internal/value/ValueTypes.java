@@ -1,7 +1,9 @@
 package io.distsync.internal.value;
 
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +21,10 @@ import tools.jackson.databind.type.TypeFactory;
 /** Tells from a declared type whether its values can be {@link ReadOnly}. */
 public final class ValueTypes {
 
-    private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
+    /* Each call has its own TypeFactory, because the cache of a static one would keep the application's class loader. */
+
+    /** Ends the walk of a generic type that nests itself without end. */
+    private static final int MAX_PARTS = 200;
 
     private static final Set<Class<?>> WITH_WRAPPERS = Set.of(
             Collection.class,
@@ -38,16 +43,33 @@ public final class ValueTypes {
         return namedBy(type, false).noneMatch(ValueTypes::lacksWrapper);
     }
 
-    /** Returns a class of the JDK that a holder of the type would change in place, although no copy can refuse that. */
-    public static Optional<Class<?>> changedInPlace(Type type) {
-        Class<?> root = TYPES.constructType(type).getRawClass();
-        return lacksWrapper(root)
-                ? Optional.of(root)
-                : namedBy(type, false)
-                        .filter(each -> each.getPackageName().equals("java.util.concurrent.atomic")
-                                || each == StringBuilder.class
-                                || each == StringBuffer.class)
-                        .findFirst();
+    /** Returns a class in the type, its elements or its stored fields whose instances are never read-only. */
+    public static Optional<Class<?>> mutablePart(Type declared) {
+        TypeFactory types = TypeFactory.createDefaultInstance();
+        List<JavaType> parts = new ArrayList<>(List.of(types.constructType(declared)));
+        for (int i = 0; i < Math.min(parts.size(), MAX_PARTS); i++) {
+            JavaType type = parts.get(i);
+            Class<?> raw = type.getRawClass();
+            Stream<JavaType> inner = Stream.empty();
+            if (WITH_WRAPPERS.contains(raw) || raw == Optional.class) {
+                inner = type.getBindings().getTypeParameters().stream();
+            } else if (Mutability.isBuiltOfFinalFields(raw)) {
+                inner = ApplicationFields.of(raw).stream()
+                        .filter(field -> ApplicationFields.isStored(raw, field))
+                        .map(field -> types.resolveMemberType(
+                                field.getGenericType(),
+                                type.findSuperType(field.getDeclaringClass()).getBindings()));
+            } else if (!Mutability.isAlwaysImmutable(raw) && !isOpen(raw)) {
+                return Optional.of(raw);
+            }
+            inner.filter(part -> !parts.contains(part)).forEach(parts::add);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the class is a supertype such as {@code Object} or {@code Number}, which says nothing about its instances. */
+    private static boolean isOpen(Class<?> type) {
+        return ApplicationFields.isLeaf(type) && (type == Object.class || Modifier.isAbstract(type.getModifiers()));
     }
 
     private static boolean lacksWrapper(Class<?> type) {
@@ -57,16 +79,17 @@ public final class ValueTypes {
     /** Returns the class of the type and those of its arguments, and on request those of the components of each record. */
     public static Stream<Class<?>> namedBy(Type type, boolean entersRecords) {
         Set<JavaType> found = new LinkedHashSet<>();
-        collect(TYPES.constructType(type), entersRecords, found);
+        TypeFactory types = TypeFactory.createDefaultInstance();
+        collect(types, types.constructType(type), entersRecords, found);
         return found.stream().map(JavaType::getRawClass);
     }
 
-    private static void collect(JavaType type, boolean entersRecords, Set<JavaType> found) {
+    private static void collect(TypeFactory types, JavaType type, boolean entersRecords, Set<JavaType> found) {
         if (found.add(type)) {
-            type.getBindings().getTypeParameters().forEach(argument -> collect(argument, entersRecords, found));
+            type.getBindings().getTypeParameters().forEach(argument -> collect(types, argument, entersRecords, found));
             if (entersRecords && type.isRecordType()) {
                 for (RecordComponent component : type.getRawClass().getRecordComponents()) {
-                    collect(TYPES.constructType(component.getGenericType()), true, found);
+                    collect(types, types.constructType(component.getGenericType()), true, found);
                 }
             }
         }

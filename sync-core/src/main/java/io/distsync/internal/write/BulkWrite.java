@@ -12,6 +12,7 @@ import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.context.EntryCursor;
 import io.distsync.internal.message.Text;
+import io.distsync.internal.value.MutableValueException;
 import io.distsync.version.Limits;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -212,7 +213,7 @@ public final class BulkWrite<T> {
             pieces.resolveConflicts(retry);
         } catch (UndecodableStateException ofFunction) {
             throw ofFunction;
-        } catch (NotAppliedException | OutcomeUnknownException e) {
+        } catch (NotAppliedException | OutcomeUnknownException | MutableValueException e) {
             throw pieces.failureOfCall(e, remedy);
         }
     }

@@ -84,18 +84,25 @@ final class Sums<T> {
         return initial == null || (initial instanceof Number number && number.doubleValue() == 0);
     }
 
-    /** A constructor that refuses this number may take others. The codec's exception has no cause, which could show the value. */
+    /**
+     * An enum, a flag or a time reads a number too, but is none. A constructor that refuses this number may take others. The codec's
+     * exception has no cause, which could show the value.
+     */
     private void requireNumbers() {
+        UndecodableStateException failure = null;
+        boolean takesNumbers;
         try {
-            var unused = format.decode(Payload.ofInteger(1).bytes());
+            T one = format.decode(Payload.ofInteger(1).bytes());
+            takesNumbers = one instanceof Number || numberOf(format.encode(one)) != null;
         } catch (UndecodableStateException e) {
-            if (String.valueOf(e.getMessage()).contains("ValueInstantiationException")) {
-                return;
-            }
+            takesNumbers = String.valueOf(e.getMessage()).contains("ValueInstantiationException");
+            failure = e;
+        }
+        if (!takesNumbers || (format.topic().type() instanceof Class<?> type && type.isEnum())) {
             throw new IllegalArgumentException(
-                    "add would store a number in topic '" + format.givenName() + "', which its type " + typeName()
-                            + " cannot read; use update or updateAll",
-                    e);
+                    "add would store a number in topic '" + format.givenName() + "', but its type " + typeName()
+                            + " is no number; use update or updateAll",
+                    failure);
         }
     }
 

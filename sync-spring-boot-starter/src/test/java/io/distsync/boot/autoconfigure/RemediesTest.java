@@ -25,6 +25,16 @@ class RemediesTest {
     }
 
     @Test
+    void flagsOfLombokAreRead(@TempDir Path directory) throws Exception {
+        assertThat(CompiledProgram.runLombok("Rooms", JACKSON_3, directory).lines())
+                .contains(
+                        "read Rooms.Room(isOpen=true, seats=4)",
+                        "read Rooms.Seat(row=1, isTaken=true)",
+                        "read Rooms.Door(isLocked=true)",
+                        "read Rooms.Gate(isLocked=true)");
+    }
+
+    @Test
     void suspendingListenerWorksWithRunBlocking(@TempDir Path directory) throws Exception {
         assertThat(CompiledProgram.runKotlin("Listeners", directory))
                 .contains("received Price(item=tea, cents=5)")

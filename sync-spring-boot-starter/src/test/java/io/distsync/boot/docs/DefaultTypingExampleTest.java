@@ -67,7 +67,7 @@ class DefaultTypingExampleTest {
         try (SyncService former = SyncService.builder(sync.backend())
                 .codec(JacksonCodec.using(mapper))
                 .build()) {
-            former.map(CARTS).asMap().forEach(sync.map(CARTS.withName("carts-2"))::put);
+            former.map(CARTS).asMapOfCopies().forEach(sync.map(CARTS.withName("carts-2"))::put);
         }
     }
 }

@@ -81,6 +81,33 @@ class EverydayJobsTest {
         assertThat(visits).isEqualTo(Map.of("/home", 2L));
     }
 
+    static final class Basket {
+        private int items;
+
+        public int getItems() {
+            return items;
+        }
+
+        public void setItems(int items) {
+            this.items = items;
+        }
+    }
+
+    @Test
+    void mapOfBeans() {
+        ConcurrentMap<String, Basket> baskets =
+                service.map(Topic.of("baskets", Basket.class)).asMapOfCopies();
+        baskets.putIfAbsent("ada", new Basket());
+        baskets.computeIfPresent("ada", (key, basket) -> {
+            basket.setItems(basket.getItems() + 1);
+            return basket;
+        });
+
+        assertThat(other.map(Topic.of("baskets", Basket.class)).asMapOfCopies().values())
+                .map(Basket::getItems)
+                .containsExactly(1);
+    }
+
     @Test
     void metadataStoresOfSpringIntegrationAcceptEachMessageOnce() {
         List<MetadataStoreSelector> receivers = Stream.of(service, other)

@@ -1,10 +1,15 @@
 package io.distsync.internal.codec;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toMap;
+
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.distsync.internal.codec.ClassLayout.Property;
 import io.distsync.internal.value.ApplicationFields;
 import io.distsync.internal.value.Classes;
-import java.lang.reflect.Field;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.net.URI;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -13,34 +18,70 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.time.temporal.TemporalQueries;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Finds a change by an accepted conversion that is more than rounding, such as a masked text, or 0 for {@code null}. */
-final class AlteredValue extends JsonComparison {
+/** Decides which changes of one part of a value the JSON codec accepts: those by untyped properties, formats and serializers. */
+record Conversions(JsonForm<?> form) {
 
-    /** Tests whether the enclosing property omits a property of the compared object. */
-    private Predicate<String> isOmitted = name -> false;
-
-    AlteredValue(JsonForm<?> form) {
-        super(form);
+    /** Returns whether the copy has only lost its type, or has the same JSON. Otherwise the reader and the writer disagree. */
+    boolean agree(@Nullable Object written, @Nullable Object read) {
+        if (written == null || read == null) {
+            return haveSameJson(written, read); // null and an empty Optional
+        }
+        if (written instanceof BigDecimal exact && read instanceof Double rounded) {
+            // Some JDKs print a double with more digits than it needs.
+            MathContext digits = new MathContext(exact.precision());
+            return Double.isFinite(rounded)
+                    && Stream.of(BigDecimal.valueOf(rounded), new BigDecimal(rounded).round(digits))
+                            .anyMatch(copy -> copy.compareTo(exact) == 0);
+        }
+        if (written.getClass() != read.getClass() && isUntyped(read)) {
+            if (read instanceof Map) {
+                return written instanceof JsonNode;
+            }
+            return ApplicationFields.isLeaf(written.getClass())
+                    || !form.layout(written.getClass()).hidesFields();
+        }
+        if (ApplicationFields.isLeaf(written.getClass())) {
+            return ApplicationFields.isScalar(written.getClass())
+                    && !(written instanceof Enum)
+                    && haveSameJson(written, read);
+        }
+        boolean isSameThing = written.getClass().isAnonymousClass()
+                || written.equals(read)
+                || !form.layout(written.getClass()).isBean();
+        return isSameThing && haveSameJson(written, read);
     }
 
-    @Override
-    boolean acceptsConversion(@Nullable Object written, @Nullable Object read) {
+    /** Returns whether Jackson creates this class for a property of type {@code Object}. */
+    private static boolean isUntyped(Object read) {
+        return read instanceof String
+                || read instanceof Boolean
+                || (read instanceof Number && Classes.isJdk(read.getClass()))
+                || read.getClass() == LinkedHashMap.class
+                || read.getClass() == ArrayList.class
+                || read.getClass() == Object[].class;
+    }
+
+    /** Returns whether a change is at most rounding, unlike a masked text, or 0 for {@code null}. */
+    boolean isAtMostRounded(@Nullable Object written, @Nullable Object read) {
         if (written == null || read == null) {
             Object holder = written == null ? read : written;
             return holder != null && isEmptyHolder(holder);
         }
         if (written instanceof Number one && read instanceof Number other) {
-            return isRounded(one, other);
+            return one.toString().equals(other.toString()) || isRounded(one, other);
         }
         if (written instanceof Enum) {
             return !(read instanceof Enum);
@@ -80,7 +121,7 @@ final class AlteredValue extends JsonComparison {
             BigDecimal unit = BigDecimal.ONE.max(copy.ulp());
             return new BigDecimal(written.toString()).subtract(copy).abs().compareTo(unit) < 0;
         } catch (NumberFormatException notFinite) {
-            return written.toString().equals(read.toString());
+            return false;
         }
     }
 
@@ -103,34 +144,12 @@ final class AlteredValue extends JsonComparison {
                 : 0;
     }
 
-    @Override
-    @Nullable
-    Difference compareObjects(Object written, Object read) {
-        return !form.layout(written.getClass()).isBean() && written.equals(read) ? null : compareFields(written, read);
-    }
-
-    @Override
-    @Nullable
-    Difference compareField(Field field, Object written, Object read) {
-        ClassLayout layout = form.layout(written.getClass());
-        ClassLayout.Property property = layout.propertyOf(field);
-        if (property == null) { // Only a serializer for the whole class stores such a field.
-            boolean isAltered = !layout.isBean() && super.compareField(field, written, read) != null;
-            return isAltered ? new Difference("", "is read back as another value") : null;
-        }
-        Predicate<String> ofEnclosing = isOmitted;
-        if (ofEnclosing.test(property.name()) || isChosen(property, written, read)) {
-            return null;
-        }
-        isOmitted = property::omits;
-        Difference difference = super.compareField(field, written, read);
-        isOmitted = ofEnclosing;
-        return difference;
-    }
-
     /** Returns whether the application has chosen the format of a time or a number, or the keys of a map. */
-    private static boolean isChosen(ClassLayout.Property property, Object written, Object read) {
+    static boolean hasChosenFormat(Property property, Object written, Object read) {
         AnnotatedMember accessor = property.accessor();
+        if (!property.isConverted() && !accessor.hasAnnotation(JsonFormat.class)) {
+            return false;
+        }
         Object value = property.valueIn(written);
         if (value instanceof Map<?, ?> map
                 && map.keySet().stream().map(String::valueOf).anyMatch(property::omits)) {
@@ -146,8 +165,32 @@ final class AlteredValue extends JsonComparison {
                                 type != String.class && type != Object.class && (Classes.isJdk(type) || type.isEnum()));
     }
 
-    @Override
-    boolean acceptsConversionOf(ClassLayout.Property property, Object written, Object read) {
-        return false;
+    /** Returns whether a converted property, which differs in two beans, has the same JSON in both. */
+    boolean haveSameJson(Property property, Object written, Object read) {
+        JsonNode before = form.treeOf(written);
+        JsonNode after = form.treeOf(read);
+        return (before instanceof ObjectNode && before.has(property.name()))
+                ? areSame(before.get(property.name()), after == null ? null : after.get(property.name()))
+                : areSame(before, after);
+    }
+
+    boolean haveSameJson(@Nullable Object written, @Nullable Object read) {
+        return areSame(form.treeOf(written), form.treeOf(read));
+    }
+
+    private static boolean areSame(@Nullable JsonNode one, @Nullable JsonNode other) {
+        return one != null
+                && other != null
+                && (one.equals(other) || canonical(one).equals(canonical(other)));
+    }
+
+    /** Drops the order of arrays, because sets have none, and treats 1.10 and 1.1 as the same number. */
+    private static Object canonical(JsonNode node) {
+        if (node.isObject()) {
+            return node.propertyStream().collect(toMap(Map.Entry::getKey, each -> canonical(each.getValue())));
+        } else if (node.isArray()) {
+            return List.of(node.valueStream().collect(groupingBy(Conversions::canonical, counting())));
+        }
+        return node.isNumber() ? node.decimalValue().stripTrailingZeros() : node;
     }
 }

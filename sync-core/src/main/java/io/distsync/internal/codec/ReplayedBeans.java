@@ -1,5 +1,6 @@
 package io.distsync.internal.codec;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.distsync.internal.value.ApplicationFields;
 import io.distsync.internal.value.ValueTypes;
@@ -18,8 +19,11 @@ import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.util.TokenBuffer;
 
-/** Reports the unknown properties of a bean with a {@link JsonUnwrapped} property, which Jackson skips silently. */
-final class UnwrappedBeans extends ValueDeserializerModifier {
+/**
+ * Decorates the beans whose properties Jackson buffers and replays: those that are or have a {@link JsonUnwrapped} part, and those whose
+ * type id may come late. Jackson would lose the place of their read, and skip the unknown properties beside an unwrapped part.
+ */
+final class ReplayedBeans extends ValueDeserializerModifier {
 
     private static final long serialVersionUID = 1L;
 
@@ -27,7 +31,7 @@ final class UnwrappedBeans extends ValueDeserializerModifier {
     private final transient Set<Class<?>> unwrapped = ConcurrentHashMap.newKeySet();
 
     /** Searches the root type, because Jackson may create the deserializer of a bean before it meets the place that unwraps it. */
-    UnwrappedBeans(JavaType root, BiPredicate<Class<?>, String> isKnown) {
+    ReplayedBeans(JavaType root, BiPredicate<Class<?>, String> isKnown) {
         ValueTypes.namedBy(root, true)
                 .filter(Class::isRecord)
                 .flatMap(type -> ApplicationFields.of(type).stream())
@@ -49,41 +53,33 @@ final class UnwrappedBeans extends ValueDeserializerModifier {
                 .toList();
         unwrapped.addAll(inner);
         if (!inner.isEmpty()) {
-            return new Reporting(original);
+            return new ObjectDeserializer(original, this::readAndReport);
         }
-        return unwrapped.contains(description.getBeanClass())
-                ? new ObjectDeserializer.Tracking(original, false)
+        JsonTypeInfo.Value typing =
+                config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, description.getClassInfo());
+        boolean idMayBeLate = typing != null
+                && (typing.getInclusionType() == JsonTypeInfo.As.EXISTING_PROPERTY
+                        || typing.getIdType() == JsonTypeInfo.Id.DEDUCTION);
+        return idMayBeLate || unwrapped.contains(description.getBeanClass())
+                ? ObjectDeserializer.tracking(original, false)
                 : original;
     }
 
-    private final class Reporting extends ObjectDeserializer {
-
-        Reporting(ValueDeserializer<?> delegate) {
-            super(delegate);
+    private Object readAndReport(ValueDeserializer<?> delegate, JsonParser parser, DeserializationContext context) {
+        if (!ObjectDeserializer.isAtObject(parser)) {
+            return delegate.deserialize(parser, context);
         }
-
-        @Override
-        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> delegate) {
-            return new Reporting(delegate);
-        }
-
-        @Override
-        public Object deserialize(JsonParser parser, DeserializationContext context) {
-            if (!isAtObject(parser)) {
-                return super.deserialize(parser, context);
+        TokenBuffer object = ObjectDeserializer.buffer(parser, context);
+        Object bean = ObjectDeserializer.replay(delegate, object, context);
+        JsonParser properties = object.asParserOnFirstToken(context);
+        for (String name = properties.nextName(); name != null; name = properties.nextName()) {
+            properties.nextToken();
+            if (isKnown.test(delegate.handledType(), name)) {
+                properties.skipChildren();
+            } else {
+                context.handleUnknownProperty(properties, delegate, bean, name);
             }
-            TokenBuffer object = buffer(parser, context);
-            Object bean = replay(object, context);
-            JsonParser properties = object.asParserOnFirstToken(context);
-            for (String name = properties.nextName(); name != null; name = properties.nextName()) {
-                properties.nextToken();
-                if (isKnown.test(handledType(), name)) {
-                    properties.skipChildren();
-                } else {
-                    context.handleUnknownProperty(properties, this, bean, name);
-                }
-            }
-            return bean;
         }
+        return bean;
     }
 }
