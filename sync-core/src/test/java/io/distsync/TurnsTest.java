@@ -228,6 +228,7 @@ class TurnsTest {
         SyncService node = open();
         join(turns.request(RIVAL));
         Together.Running<Versioned<Counter>> waiting = startUpdate(node);
+        eventually().untilAsserted(() -> assertThat(places).hasSize(1));
         eventually().untilAsserted(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
         Gate gate = new Gate();
         var unused = node.map(TOPIC).updateAsync("slow", state -> {
