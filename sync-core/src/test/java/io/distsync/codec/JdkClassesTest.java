@@ -189,6 +189,7 @@ class JdkClassesTest {
                 new QName("a"),
                 new StackTraceElement("a", "b", "c", 1),
                 new ReentrantLock(),
+                new ReentrantReadWriteLock(),
                 new IllegalStateException("a"),
                 new RuntimeException("a", new Throwable("b")));
         return Stream.concat(
@@ -322,6 +323,7 @@ class JdkClassesTest {
         return Stream.of(
                         checksum,
                         new Semaphore(1),
+                        new Random(1),
                         Pattern.compile("a", Pattern.CASE_INSENSITIVE),
                         CompletableFuture.completedFuture(1),
                         new RuntimeException("a", new IOException("b")))

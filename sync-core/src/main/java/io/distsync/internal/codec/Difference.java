@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Difference(String path, String reason, String remedy, Grade grade, boolean changesClass) {
 
-    static final String JDK_REMEDY = "store its data as a record or a text, or give it a serializer and a deserializer";
+    static final String JDK_REMEDY =
+            "store its data as a record or a text, give it a serializer and a deserializer, or add @JsonIgnore if it may be lost";
 
     /** The grades in ascending order. */
     enum Grade {

@@ -5,7 +5,6 @@ import java.net.URL;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Lock;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -14,7 +13,7 @@ final class JdkObjects {
 
     /** The classes without {@code equals} whose {@link #stateOf state} is complete. */
     private static final List<Class<?>> KNOWN =
-            List.of(Number.class, CharSequence.class, AtomicBoolean.class, Pattern.class, Throwable.class, Lock.class);
+            List.of(Number.class, CharSequence.class, AtomicBoolean.class, Pattern.class, Throwable.class);
 
     private static final Pattern IDENTITY = Pattern.compile("@\\p{XDigit}+");
 
@@ -23,7 +22,12 @@ final class JdkObjects {
     /** Returns whether an {@linkplain #areEqual equal} copy proves that the object has survived. */
     static boolean isKnown(Object value) {
         return ApplicationFields.definesEquals(value.getClass())
+                || isLock(value)
                 || KNOWN.stream().anyMatch(type -> type.isInstance(value));
+    }
+
+    private static boolean isLock(Object value) {
+        return value.getClass().getPackageName().equals("java.util.concurrent.locks");
     }
 
     static boolean areEqual(Object written, Object read) {
@@ -44,7 +48,7 @@ final class JdkObjects {
                     .limit(TypeInspection.MAX_DEPTH)
                     .map(Throwable::toString)
                     .toList();
-        } else if (value.getClass().getPackageName().equals(Lock.class.getPackageName())) {
+        } else if (isLock(value)) {
             return ""; // The holder of a lock is no part of a value.
         }
         return isKnown(value)
