@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.distsync.backend.PayloadFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -167,5 +168,66 @@ class FlagsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> format(Ticket.class).encode(ticket))
                 .withMessageContainingAll("'isUsed'", "written as 'used'", "@JsonProperty(\"used\")");
+    }
+
+    public static final class Kiosk {
+        private boolean isOpen;
+        private transient String sign = "";
+
+        public Kiosk(int number, boolean isOpen) {
+            this.isOpen = isOpen;
+        }
+
+        public boolean isOpen() {
+            return isOpen;
+        }
+
+        public void setOpen(boolean open) {
+            isOpen = open;
+            sign = open ? "open" : "closed";
+        }
+    }
+
+    @Test
+    void setterReceivesTheFlagToo() {
+        assertThat(format(Kiosk.class).decode(bytes("{'number':1,'open':true}")).sign)
+                .isEqualTo("open");
+    }
+
+    public static final class Account {
+        private final String role;
+        private final boolean isAdmin;
+
+        public Account(String role, boolean isAdmin) {
+            this.role = role;
+            this.isAdmin = isAdmin;
+        }
+
+        public String getRole() {
+            return role;
+        }
+
+        public boolean isAdmin() {
+            return isAdmin || role.equals("root");
+        }
+    }
+
+    @Test
+    void getterThatCalculatesTheFlagIsNamedAsTheCause() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(Account.class).encode(new Account("root", false)))
+                .withMessageContainingAll("'isAdmin'", "Let each getter return its field")
+                .withMessageNotContaining("not read");
+    }
+
+    record Hall(List<Seat> seats) {}
+
+    @Test
+    void flagTellsElementsApart() {
+        String stored = "{'seats':[{'row':1,'taken':false,'x':1},{'row':1,'taken':true,'x':2}]}";
+
+        assertThat(Formats.update(
+                        Hall.class, stored, hall -> new Hall(hall.seats().subList(1, 2))))
+                .isEqualTo("{'seats':[{'row':1,'taken':true,'x':2}]}");
     }
 }

@@ -28,6 +28,7 @@ import tools.jackson.databind.DefaultTyping;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import tools.jackson.databind.module.SimpleModule;
 
 class JacksonCodecTest {
 
@@ -388,5 +389,18 @@ class JacksonCodecTest {
             }
             return word;
         }
+    }
+
+    record Member(String name, int age) {}
+
+    @Test
+    void moduleOfTheApplicationMayHaveAnyName() {
+        PayloadFormat<Member> format = JacksonCodec.using(JsonMapper.builder()
+                        .addModule(new SimpleModule("distsync"))
+                        .build())
+                .format(Member.class);
+
+        assertThat(format.decode(Formats.bytes("{'name':'ada'}"), () -> new Member("", 18)))
+                .isEqualTo(new Member("ada", 18));
     }
 }

@@ -4,18 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.internal.codec.ExactFormat;
 import java.io.File;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
+import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -105,11 +111,15 @@ import java.util.zip.CRC32;
 import javax.xml.datatype.DatatypeFactory;
 import javax.xml.datatype.XMLGregorianCalendar;
 import javax.xml.namespace.QName;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.w3c.dom.Document;
+import org.xml.sax.InputSource;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -118,6 +128,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Stores the classes of the JDK that Jackson supports, and those that it would read back as something else. */
 @SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // applications use such types
@@ -443,5 +454,55 @@ class JdkClassesTest {
 
     private static Arguments sample(Type declared, Object value) {
         return argumentSet(value.getClass().getName() + " as " + declared.getTypeName(), declared, value);
+    }
+
+    static final class Inbox {
+        public String name = "a";
+        private @Nullable Queue<String> pending;
+
+        @JsonIgnore
+        public Queue<String> getPending() {
+            pending = pending == null ? new ArrayBlockingQueue<>(5) : pending;
+            return pending;
+        }
+    }
+
+    @Test
+    void queueThatItsGetterIgnoresIsAccepted() {
+        Inbox inbox = new Inbox();
+        inbox.getPending().add("b");
+
+        assertThat(readBack(Inbox.class, inbox).getPending()).isEmpty();
+    }
+
+    @Test
+    void xmlDocumentSurvives() throws Exception {
+        Document document = DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(new InputSource(new StringReader("<a b='1'>c</a>")));
+
+        Box<Document> copy = readBack(new GenericType(Box.class, Document.class), new Box<>(document));
+
+        assertThat(copy.content().getDocumentElement().getAttribute("b")).isEqualTo("1");
+        assertThat(copy.content().getDocumentElement().getTextContent()).isEqualTo("c");
+    }
+
+    abstract static class Credentials {
+        @JsonCreator
+        Credentials(@JsonProperty("userName") String userName, @JsonProperty("password") char[] password) {}
+    }
+
+    record Login(PasswordAuthentication credentials) {}
+
+    @Test
+    void classWithAMixInSurvives() {
+        PayloadFormat<Login> format = JacksonCodec.using(JsonMapper.builder()
+                        .addMixIn(PasswordAuthentication.class, Credentials.class)
+                        .build())
+                .format(Login.class);
+
+        Login copy = format.decode(format.encode(new Login(new PasswordAuthentication("ada", new char[] {'a'}))));
+
+        assertThat(copy.credentials().getPassword()).containsExactly('a');
     }
 }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -351,5 +352,26 @@ class MergeTest {
     @CsvSource({"a3 b2 c1 d0, 3", "a3 c1, 2", "b2 c1 d0, 2", "b2 c1 d3, 2", "c1 d0 e9, 1", "d4 a3 b2, 2"})
     void appendingRemovingAndASlidingWindowKeepTheOtherElements(String open, int kept) {
         assertThat(rank(open, "").split("'x'")).hasSize(kept + 1);
+    }
+
+    @JsonPropertyOrder("next")
+    public static final class Counter {
+        public List<Item> arrived = new ArrayList<>();
+        public List<Item> waiting = new ArrayList<>();
+
+        public @Nullable Item getNext() {
+            return waiting.isEmpty() ? null : waiting.get(0);
+        }
+    }
+
+    @Test
+    void computedPropertyTakesNoUnknownProperty() {
+        String stored = "{'next':null,'arrived':[{'id':1,'x':1}],'waiting':[]}";
+
+        assertThat(update(Counter.class, stored, counter -> {
+                    counter.waiting.add(counter.arrived.remove(0));
+                    return counter;
+                }))
+                .isEqualTo("{'next':{'id':1},'arrived':[],'waiting':[{'id':1,'x':1}]}");
     }
 }

@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.distsync.backend.PayloadFormat;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JsonGenerator;
@@ -187,5 +193,35 @@ class RefusalMessagesTest {
                 .isThrownBy(() -> codec.format(value.getClass()).encode(value))
                 .withMessageContainingAll(handler.getName(), "Codec bean")
                 .withMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void untypedNumberWithTooManyDigitsNamesItsType() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(Login.class)
+                        .encode(new Login(Map.of("average", new BigDecimal("3.33333333333333333333")))))
+                .withMessageContainingAll("declare it as a BigDecimal", "15 digits")
+                .withMessageNotContaining("module");
+    }
+
+    record Route(SortedSet<Point> stops) {}
+
+    record Tour(SortedSet<Point> stops) {
+        @JsonCreator
+        static Tour of(@JsonProperty("stops") Collection<Point> stops) {
+            SortedSet<Point> sorted = new TreeSet<>(Comparator.comparing(Point::x));
+            sorted.addAll(stops);
+            return new Tour(sorted);
+        }
+    }
+
+    @Test
+    void sortedCollectionWithoutItsComparatorNamesTheParameter() {
+        Tour tour = Tour.of(List.of(new Point(2, 1), new Point(1, 2)));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(Route.class).encode(new Route(tour.stops())))
+                .withMessageContainingAll("'stops", "comparator", "take a Collection");
+        assertThat(format(Tour.class).decode(format(Tour.class).encode(tour))).isEqualTo(tour);
     }
 }

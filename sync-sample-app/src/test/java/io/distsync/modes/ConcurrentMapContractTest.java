@@ -3,6 +3,7 @@ package io.distsync.modes;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.testing.AnEnum;
 import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
 import com.google.common.collect.testing.MapTestSuiteBuilder;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -99,6 +101,23 @@ class ConcurrentMapContractTest {
             SyncService service = node.getBean(SyncService.class);
             assertThat(service.backend().info().serializes()).isTrue();
             assertContract(service);
+        }
+    }
+
+    record Tags(List<String> names) {
+        Tags {
+            names = ImmutableList.copyOf(names);
+        }
+    }
+
+    @Test
+    void recordWithAListOfGuavaIsReadOnly() {
+        try (SyncService service = SyncService.local()) {
+            Map<String, Tags> tags = service.map(Topic.of("tags", Tags.class)).asMap();
+
+            tags.put("a", new Tags(List.of("b", "c")));
+
+            assertThat(tags).containsEntry("a", new Tags(List.of("b", "c")));
         }
     }
 

@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -202,9 +201,7 @@ final class ClassLayout {
         }
         for (AnnotatedMember method : owner.memberMethods()) {
             if (annotations.hasIgnoreMarker(config, method)) {
-                String name = method.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "");
-                ignoredFields.add(method.getName());
-                ignoredFields.add(name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1));
+                ignoredFields.addAll(List.of(method.getName(), ApplicationFields.propertyOf(method.getName())));
             }
         }
     }
@@ -293,6 +290,12 @@ final class ClassLayout {
     boolean derives(String name) {
         Property property = properties.get(name);
         return property != null && !property.isReadable();
+    }
+
+    /** Returns whether the property is {@linkplain #derives derived}, and is no {@linkplain Flags flag} with a field. */
+    boolean computes(String name) {
+        String getter = derives(name) ? properties.get(name).accessor().getName() : null;
+        return getter != null && hiddenFields().stream().map(Field::getName).noneMatch(getter::equals);
     }
 
     /** Returns whether the application has declared that the property is not written. */

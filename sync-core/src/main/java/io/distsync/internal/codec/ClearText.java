@@ -70,7 +70,7 @@ final class ClearText {
     /** Returns why the field of a written property must not be stored, with the remedy, or {@code null}. */
     static @Nullable String reason(AnnotatedClass owner, Field field, Annotated accessor) {
         if (Fields.isTransient(field) && !accessor.hasAnnotation(JsonProperty.class)) {
-            return "is transient, but its getter would store it in clear; add @JsonIgnore to omit it, or @JsonProperty to store it";
+            return "is transient, but its getter would store it in clear; add @JsonIgnore to the getter to omit it, or @JsonProperty to store it";
         }
         return Stream.of(accessor, owner).anyMatch(ClearText::isConvertedByJackson2)
                         && !accessor.hasAnnotation(JsonSerialize.class)

@@ -178,6 +178,11 @@ record Conversions(JsonForm<?> form) {
         return areSame(form.treeOf(written), form.treeOf(read));
     }
 
+    int hashOfJson(@Nullable Object part) {
+        JsonNode json = form.treeOf(part);
+        return json == null ? 0 : canonical(json).hashCode();
+    }
+
     private static boolean areSame(@Nullable JsonNode one, @Nullable JsonNode other) {
         return one != null
                 && other != null

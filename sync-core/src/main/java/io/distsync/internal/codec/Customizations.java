@@ -66,6 +66,10 @@ final class Customizations {
                 || !handlersOf(type).isEmpty();
     }
 
+    boolean hasMixIn(Class<?> type) {
+        return mapper.serializationConfig().findMixInClassFor(type) != null;
+    }
+
     /** Names a handler, which an annotation may give as its class. */
     static String nameOf(Object handler) {
         return handler instanceof String description
@@ -86,12 +90,7 @@ final class Customizations {
 
     /** Names the handlers of the application that write or read the type, its keys or its elements. Without any, the text is empty. */
     String handlersOf(JavaType type) {
-        String known = converters.get(type);
-        if (known == null) {
-            known = findHandlers(type);
-            converters.put(type, known);
-        }
-        return known;
+        return converters.computeIfAbsent(type, this::findHandlers);
     }
 
     /** Names the handlers of the property itself, for its value, its keys or its elements. */

@@ -2,6 +2,7 @@ package io.distsync.internal.codec;
 
 import io.distsync.internal.value.ApplicationFields;
 import io.distsync.internal.value.Classes;
+import java.math.BigDecimal;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +33,15 @@ record Difference(String path, String reason, String remedy, Grade grade, boolea
 
     /** Describes two parts by their classes. */
     static Difference between(@Nullable Object written, @Nullable Object read, Grade grade) {
+        String reason = "(" + typeOf(written) + ") is read back as ";
         if (written == null || read == null) {
-            return new Difference("(" + typeOf(written) + ") is read back as " + typeOf(read), "", grade);
-        }
-        Class<?> type = written.getClass();
-        if (type == read.getClass()) {
-            boolean isOpaque = ApplicationFields.isLeaf(type) && !ApplicationFields.isScalar(type);
+            return new Difference(reason + typeOf(read), "", grade);
+        } else if (written.getClass() != read.getClass()) {
             return new Difference(
-                    "(" + typeOf(written) + ") is read back as another value", isOpaque ? JDK_REMEDY : "", grade);
+                    "", reason + typeOf(read), remedyForClass(written, read), grade, !(written instanceof Enum));
         }
-        String reason = "(" + typeOf(written) + ") is read back as " + typeOf(read);
-        return new Difference("", reason, remedyForClass(written, read), grade, !(written instanceof Enum));
+        boolean isOpaque = ApplicationFields.isLeaf(read.getClass()) && !ApplicationFields.isScalar(read.getClass());
+        return new Difference(reason + "another value", isOpaque ? JDK_REMEDY : "", grade);
     }
 
     private static String remedyForClass(Object written, Object read) {
@@ -50,6 +49,8 @@ record Difference(String path, String reason, String remedy, Grade grade, boolea
             return Failures.HIBERNATE_REMEDY;
         } else if (!Classes.isJdk(read.getClass()) && read.getClass().isInstance(written)) {
             return "name the subclasses with @JsonTypeInfo and @JsonSubTypes";
+        } else if (written instanceof BigDecimal && read instanceof Double) {
+            return "declare it as a BigDecimal instead of Object or Number, or round it to 15 digits";
         }
         return read instanceof Map
                 ? "declare its class instead of Object. If you cannot change the owner of the property, store a record of your own, or give"

@@ -1,6 +1,7 @@
 package io.distsync.internal.codec;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -12,14 +13,12 @@ final class ElementMatching {
 
     private final boolean slides;
     private final int[] oldOfNew;
-    private final int[] oldOfOld;
+    private final BitSet paired = new BitSet();
 
     /** Pairs the elements. Equal numbers stand for equal elements. */
     ElementMatching(int[] before, int[] after) {
         oldOfNew = new int[after.length];
-        oldOfOld = new int[before.length];
         Arrays.fill(oldOfNew, NONE);
-        Arrays.fill(oldOfOld, NONE);
         int start = 0;
         int oldEnd = before.length;
         int newEnd = after.length;
@@ -43,7 +42,7 @@ final class ElementMatching {
                 pair(previous, i);
             }
         }
-        int kept = (int) Arrays.stream(oldOfOld).filter(index -> index != NONE).count();
+        int kept = paired.cardinality();
         int dropped = before.length - kept;
         int arrived = after.length - kept;
         boolean keepsAnEnd = Arrays.equals(before, 0, kept, after, 0, kept)
@@ -55,7 +54,7 @@ final class ElementMatching {
 
     private void pair(int oldIndex, int newIndex) {
         oldOfNew[newIndex] = oldIndex;
-        oldOfOld[oldIndex] = oldIndex;
+        paired.set(oldIndex);
     }
 
     /** Returns the index of the old element that a new one is paired with, or {@link #NONE}. */
@@ -69,6 +68,6 @@ final class ElementMatching {
     }
 
     boolean isPaired(int oldIndex) {
-        return oldOfOld[oldIndex] != NONE;
+        return paired.get(oldIndex);
     }
 }

@@ -2,6 +2,7 @@ package io.distsync.internal.codec;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -129,29 +130,17 @@ final class ExactNumbers extends ValueDeserializerModifier {
         if (value instanceof Double || value instanceof Float) {
             int digits = value instanceof Float ? FLOAT_DIGITS : DOUBLE_DIGITS;
             double number = ((Number) value).doubleValue();
-            boolean isFraction = parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT);
-            if (!Double.isFinite(number)) {
-                return false;
-            }
-            return (isFraction && significantDigits(parser.getString()) <= digits)
-                    || new BigDecimal(number).compareTo(new BigDecimal(parser.getString())) == 0;
+            String text = parser.getString();
+            boolean isShort = parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+                    && (text.length() <= digits + 1 || hasAtMost(digits, new BigDecimal(text)));
+            return Double.isFinite(number) && (isShort || new BigDecimal(number).compareTo(new BigDecimal(text)) == 0);
         }
         String text = value instanceof Boolean flag ? (flag ? "1" : "0") : value.toString();
         return text.equals(parser.getString())
                 || new BigDecimal(text).compareTo(new BigDecimal(parser.getString())) == 0;
     }
 
-    private static int significantDigits(String number) {
-        int counted = 0;
-        int significant = 0;
-        for (int i = 0; i < number.length() && Character.toUpperCase(number.charAt(i)) != 'E'; i++) {
-            char each = number.charAt(i);
-            if (each >= '1' && each <= '9') {
-                significant = ++counted;
-            } else if (each == '0' && counted > 0) {
-                counted++;
-            }
-        }
-        return significant;
+    private static boolean hasAtMost(int digits, BigDecimal number) {
+        return number.round(new MathContext(digits)).compareTo(number) == 0;
     }
 }

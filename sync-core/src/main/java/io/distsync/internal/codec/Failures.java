@@ -43,7 +43,7 @@ record Failures(JavaType type, JsonForm<?> form) {
         if ((isTooDeep && cycle < path.size()) || failure.getOriginalMessage().startsWith("Direct self-reference")) {
             return new IllegalArgumentException(
                     start + propertyOf(path.subList(0, cycle))
-                            + ": it refers back to an enclosing object; add @JsonIgnore to that property, or store an id in its place");
+                            + ": it refers back to an enclosing object; add @JsonIgnore to that property, pair @JsonBackReference with @JsonManagedReference, or store an id");
         }
         String reason = "";
         Throwable cause = failure.getCause();
@@ -77,6 +77,11 @@ record Failures(JavaType type, JsonForm<?> form) {
                     : problem instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : null;
             message += target == null ? "" : remedy(problem, target);
         }
+        if (failure.getCause() instanceof ClassCastException cast
+                && String.valueOf(cast.getMessage()).contains("java.lang.Comparable")) {
+            message +=
+                    "; Jackson sorts it without its comparator, so let the constructor or setter take a Collection or a Map, and copy that";
+        }
         return new UndecodableStateException(message);
     }
 
@@ -101,7 +106,7 @@ record Failures(JavaType type, JsonForm<?> form) {
         return start
                 + (Modifier.isAbstract(target.getModifiers())
                         ? "name its subtypes with @JsonTypeInfo and @JsonSubTypes"
-                        : "make it a record, or add a no-argument constructor or a @JsonCreator. With Lombok, use @Jacksonized and @Builder"
+                        : "make it a record, or add a no-argument constructor or a @JsonCreator with a @JsonProperty on each parameter. With Lombok, use @Jacksonized and @Builder"
                                 + " of Lombok 1.18.44 or later, and add 'lombok.jacksonized.jacksonVersion += 3' to lombok.config. "
                                 + "With Kotlin, add tools.jackson.module:jackson-module-kotlin to the mapper");
     }

@@ -6,10 +6,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
@@ -23,26 +25,29 @@ final class Flags extends NopAnnotationIntrospector {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient Map<Annotated, String> writtenNames = new ConcurrentHashMap<>();
+    private record Flag(String writtenName, @Nullable SettableBeanProperty setter) {}
+
+    private final transient Map<Annotated, Flag> flags = new ConcurrentHashMap<>();
 
     /** Finds the flags of a deserializer that Jackson has not built yet. */
     void findIn(BeanDeserializerBuilder builder, DeserializationConfig config, Class<?> product) {
-        Lazy<List<BeanPropertyDefinition>> written =
-                new Lazy<>(() -> JsonForm.describe(config, config.constructType(product)).findProperties().stream()
-                        .filter(BeanPropertyDefinition::couldSerialize)
-                        .toList());
         builder.getProperties().forEachRemaining(flag -> {
-            if (flag.getName().regionMatches(true, 0, "is", 0, 2)
-                    && written.get().stream()
-                            .noneMatch(property -> property.getName().equals(flag.getName()))) {
-                written.get().stream()
-                        .filter(property -> isGetterOf(flag, property, builder.findProperty(property.getFullName())))
-                        .forEach(property -> writtenNames.put(flag.getMember(), property.getName()));
+            List<BeanPropertyDefinition> written = flag.getName().regionMatches(true, 0, "is", 0, 2)
+                    ? JsonForm.describe(config, config.constructType(product)).findProperties()
+                    : List.of();
+            if (written.stream()
+                    .noneMatch(each -> each.couldSerialize() && each.getName().equals(flag.getName()))) {
+                for (BeanPropertyDefinition property : written) {
+                    SettableBeanProperty setter = builder.findProperty(property.getFullName());
+                    if (property.couldSerialize() && isGetterOf(flag, property, setter)) {
+                        flags.put(flag.getMember(), new Flag(property.getName(), setter));
+                    }
+                }
             }
         });
     }
 
-    /** The alias bypasses the setter, so no annotation may convert the value on only one of these ways. */
+    /** The alias reads the JSON in place of the setter, so no annotation may convert the value on only one of these ways. */
     private static boolean isGetterOf(
             SettableBeanProperty flag, BeanPropertyDefinition property, @Nullable SettableBeanProperty setter) {
         AnnotatedMember getter = property.getAccessor();
@@ -56,12 +61,21 @@ final class Flags extends NopAnnotationIntrospector {
 
     /** Returns the name under which the JSON has the property. */
     String writtenName(SettableBeanProperty property) {
-        return writtenNames.getOrDefault(property.getMember(), property.getName());
+        Flag flag = flags.get(property.getMember());
+        return flag == null ? property.getName() : flag.writtenName();
+    }
+
+    /** Passes the value of a flag's parameter on to its setter, which may do more than the constructor. */
+    void passToSetter(DeserializationContext context, SettableBeanProperty parameter, PropertyValueBuffer values) {
+        Flag flag = flags.isEmpty() ? null : flags.get(parameter.getMember());
+        if (flag != null && flag.setter() != null && values.hasParameter(parameter)) {
+            values.bufferProperty(flag.setter(), values.getParameter(context, parameter));
+        }
     }
 
     @Override
     public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated member) {
-        String name = writtenNames.get(member);
-        return name == null ? null : List.of(PropertyName.construct(name));
+        Flag flag = flags.get(member);
+        return flag == null ? null : List.of(PropertyName.construct(flag.writtenName()));
     }
 }

@@ -23,6 +23,7 @@ final class JdkObjects {
     static boolean isKnown(Object value) {
         return ApplicationFields.definesEquals(value.getClass())
                 || isLock(value)
+                || value.getClass().getPackageName().endsWith(".xerces.internal.dom") // Jackson writes their XML.
                 || KNOWN.stream().anyMatch(type -> type.isInstance(value));
     }
 

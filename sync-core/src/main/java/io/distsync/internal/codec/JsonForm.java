@@ -1,6 +1,5 @@
 package io.distsync.internal.codec;
 
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleAbstractTypeResolver;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -67,7 +65,7 @@ final class JsonForm<T> {
     }
 
     private JsonMapper.Builder builder(Consumer<JacksonModule.SetupContext> setup) {
-        return mappers.apply(new SimpleModule("distsync") {
+        return mappers.apply(new SimpleModule(JsonForm.class.getName()) {
             private static final long serialVersionUID = 1L;
 
             @Override
@@ -256,16 +254,12 @@ final class JsonForm<T> {
         Class<?> base = description.getBeanClass();
         Set<Class<?>> classes =
                 new LinkedHashSet<>(base.isSealed() ? List.of(base.getPermittedSubclasses()) : List.of());
-        for (NamedType named :
-                config.getSubtypeResolver().collectAndResolveSubtypesByClass(config, description.getClassInfo())) {
-            classes.add(named.getType());
-        }
-        List<JavaType> subtypes = new ArrayList<>();
-        for (Class<?> each : classes) {
-            if (each != base && base.isAssignableFrom(each)) {
-                subtypes.add(config.getTypeFactory().constructSpecializedType(description.getType(), each, true));
-            }
-        }
-        return subtypes;
+        config.getSubtypeResolver()
+                .collectAndResolveSubtypesByClass(config, description.getClassInfo())
+                .forEach(named -> classes.add(named.getType()));
+        return classes.stream()
+                .filter(each -> each != base && base.isAssignableFrom(each))
+                .map(each -> config.getTypeFactory().constructSpecializedType(description.getType(), each, true))
+                .toList();
     }
 }

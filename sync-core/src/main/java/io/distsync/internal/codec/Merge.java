@@ -1,5 +1,8 @@
 package io.distsync.internal.codec;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
+
 import io.distsync.error.NotAppliedException;
 import io.distsync.internal.codec.Outline.Part;
 import io.distsync.internal.codec.UnknownProperties.Owner;
@@ -16,7 +19,6 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -70,12 +72,20 @@ final class Merge {
      */
     static byte[] of(JsonForm<?> form, Outline stored, UnknownProperties unknown, Outline update) {
         Merge merge = new Merge(form);
+        // A computed property may show an object that another property holds.
+        Stream.concat(stored.root().flattened().stream(), update.root().flattened().stream())
+                .filter(Part::isBean)
+                .forEach(merge::dropComputed);
         merge.locate(stored.root(), unknown);
         merge.carry(stored.root(), update.root());
         merge.carryMoved();
         merge.requireDistinctMarks();
         merge.requireNoDisplacement();
         return merge.insertInto(update.bytes());
+    }
+
+    private void dropComputed(Part bean) {
+        bean.children().keySet().removeIf(name -> form.layout(bean.type()).computes((String) name));
     }
 
     /** Finds the part of each object with unknown properties. A constructor or getter may have copied the object. */
@@ -94,9 +104,8 @@ final class Merge {
         if (located.size() == properties.owners().size()) {
             return;
         }
-        Map<Object, Deque<Part>> copies = new HashMap<>();
-        others.forEach(part ->
-                copies.computeIfAbsent(part.json(), json -> new ArrayDeque<>()).add(part));
+        Map<Object, Deque<Part>> copies =
+                others.stream().collect(groupingBy(Part::json, toCollection(ArrayDeque::new)));
         for (Owner owner : properties.owners()) {
             if (!located.contains(owner.bean())) {
                 Deque<Part> equal = copies.get(form.treeOf(owner.bean()));
@@ -199,14 +208,9 @@ final class Merge {
 
     /** Pairs the parts that moved unchanged to another collection, key or property. */
     private void carryMoved() {
-        Map<Integer, Deque<Part>> candidates = new HashMap<>();
-        for (Part part : removed.keySet()) {
-            if (part.json().isContainer()) {
-                candidates
-                        .computeIfAbsent(content(part), id -> new ArrayDeque<>())
-                        .add(part);
-            }
-        }
+        Map<Integer, Deque<Part>> candidates = removed.keySet().stream()
+                .filter(part -> part.json().isContainer())
+                .collect(groupingBy(this::content, toCollection(ArrayDeque::new)));
         for (Part part : List.copyOf(added.keySet())) {
             Deque<Part> equal = candidates.get(content(part));
             if (equal != null && !equal.isEmpty()) {
@@ -230,12 +234,8 @@ final class Merge {
 
     /** Refuses if a change in place looks like a move, because the result equals an object that has left its place. */
     private void requireNoDisplacement() {
-        Set<Integer> arrivals = new HashSet<>();
-        Set<Integer> departures = new HashSet<>();
-        changed.forEach((before, after) -> {
-            departures.add(content(before));
-            arrivals.add(content(after));
-        });
+        Set<Integer> arrivals = changed.values().stream().map(this::content).collect(toCollection(HashSet::new));
+        Set<Integer> departures = changed.keySet().stream().map(this::content).collect(toCollection(HashSet::new));
         String situation = "that the update may have moved to or from the place of another object";
         for (Part part : removed.keySet()) {
             departures.add(content(part));
@@ -264,7 +264,7 @@ final class Merge {
     private static NotAppliedException refusal(String path, String name, Class<?> owner, String situation) {
         return new NotAppliedException("the stored value has a property '" + Text.quote(path)
                 + "' that this node does not know, in an object " + situation
-                + ". If the property was removed, retire it"
+                + ". If no node declares the property any more, retire it"
                 + " with @JsonIgnoreProperties(\"" + Text.quote(name) + "\") on " + owner.getName()
                 + ". Otherwise update the value on a node that knows the property");
     }
@@ -277,13 +277,8 @@ final class Merge {
         }
         Object content = part.json();
         if (part.json().isObject()) {
-            ClassLayout layout = part.isBean() ? form.layout(part.type()) : null;
             Map<Object, Integer> properties = new TreeMap<>();
-            part.children().forEach((name, child) -> {
-                if (layout == null || !layout.derives((String) name)) {
-                    properties.put(name, content(child));
-                }
-            });
+            part.children().forEach((name, child) -> properties.put(name, content(child)));
             content = List.of(part.type(), List.copyOf(properties.keySet()), List.copyOf(properties.values()));
         } else if (part.json().isArray()) {
             List<Integer> elements = new ArrayList<>();
@@ -293,7 +288,7 @@ final class Merge {
             }
             content = elements;
         }
-        int id = Objects.requireNonNullElse(contentIds.putIfAbsent(content, contentIds.size()), contentIds.size() - 1);
+        int id = contentIds.computeIfAbsent(content, key -> contentIds.size());
         contents.put(part, id);
         return id;
     }
@@ -302,16 +297,13 @@ final class Merge {
         ByteArrayOutputStream merged = new ByteArrayOutputStream(json.length + 256);
         int copied = 0;
         for (Map.Entry<Integer, List<Property>> insertion : insertions.entrySet()) {
-            int end = insertion.getKey();
-            merged.write(json, copied, end - copied);
-            copied = end;
-            boolean isFirst = json[end - 1] == '{';
+            merged.write(json, copied, insertion.getKey() - copied);
+            copied = insertion.getKey();
             for (Property property : insertion.getValue()) {
-                if (!isFirst) {
+                if (json[copied - 1] != '{' || property != insertion.getValue().get(0)) {
                     merged.write(',');
                 }
                 merged.writeBytes(property.json());
-                isFirst = false;
             }
         }
         merged.write(json, copied, json.length - copied);

@@ -43,9 +43,8 @@ final class Outline {
         }
 
         private void addChild(Object childKey, JsonNode child) {
-            children.put(
-                    childKey,
-                    new Part(this, childKey, child, container == null ? null : container.children.get(childKey)));
+            Container written = container == null ? null : container.children.get(childKey);
+            children.put(childKey, new Part(this, childKey, child, written));
         }
 
         JsonNode json() {
@@ -122,14 +121,13 @@ final class Outline {
 
         /** Returns this part and all parts below it, in the order of the JSON. */
         List<Part> flattened() {
-            List<Part> parts = new ArrayList<>();
-            addTo(parts);
-            return parts;
+            return addTo(new ArrayList<>());
         }
 
-        private void addTo(List<Part> parts) {
+        private List<Part> addTo(List<Part> parts) {
             parts.add(this);
             children.values().forEach(child -> child.addTo(parts));
+            return parts;
         }
     }
 
@@ -187,9 +185,8 @@ final class Outline {
         private JsonGenerator opened(@Nullable Object value) {
             TokenStreamContext parent = streamWriteContext().getParent();
             Container container = new Container(value);
-            open.getFirst()
-                    .children
-                    .put(parent.inObject() ? parent.currentName() : parent.getCurrentIndex(), container);
+            Object key = parent.inObject() ? parent.currentName() : parent.getCurrentIndex();
+            open.getFirst().children.put(key, container);
             open.push(container);
             return this;
         }
@@ -197,9 +194,7 @@ final class Outline {
         private void closing() {
             Container container = open.pop();
             container.end = bytes.size() + delegate.streamWriteOutputBuffered();
-            if (container.value == null) {
-                container.value = currentValue();
-            }
+            container.value = container.value == null ? currentValue() : container.value;
         }
 
         @Override

@@ -22,13 +22,8 @@ final class PropertyPaths {
     static <T> List<String> unknown(JsonReader<T> reader, JsonForm<T> form, byte[] bytes) {
         UnknownProperties unknown = new UnknownProperties();
         IdentityHashMap<Object, Part> parts = new IdentityHashMap<>();
-        for (Part part : form.outline(reader.collect(form, bytes, () -> null, unknown))
-                .root()
-                .flattened()) {
-            if (part.isBean()) {
-                parts.put(part.value(), part);
-            }
-        }
+        Outline outline = form.outline(reader.collect(form, bytes, () -> null, unknown));
+        outline.root().flattened().forEach(part -> parts.put(part.value(), part));
         List<String> paths = new ArrayList<>();
         for (UnknownProperties.Owner owner : unknown.owners()) {
             Part part = parts.get(owner.bean());

@@ -51,10 +51,8 @@ final class StoredEnums extends DeserializationProblemHandler {
     public Object handleWeirdStringValue(DeserializationContext context, Class<?> type, String text, String failure) {
         for (Object each : type.isEnum() ? type.getEnumConstants() : new Object[0]) {
             Enum<?> constant = (Enum<?>) each;
-            if (text.equals(constant.name()) && StoredProperties.readsNameOf(type, context)) {
-                return constant;
-            }
-            if (text.equals(Integer.toString(constant.ordinal())) && mayBeWrittenAs.test(constant, text)) {
+            if ((text.equals(constant.name()) && StoredProperties.readsNameOf(type, context))
+                    || (text.equals(Integer.toString(constant.ordinal())) && mayBeWrittenAs.test(constant, text))) {
                 return constant;
             }
         }

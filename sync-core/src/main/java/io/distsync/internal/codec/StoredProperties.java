@@ -74,11 +74,10 @@ final class StoredProperties {
     /** Returns whether this read accepts the name of a constant that has another text, and records that. */
     static boolean readsNameOf(Class<?> enumType, DeserializationContext context) {
         Differences recorded = recorded(context);
-        if (recorded == null) {
-            return false;
+        if (recorded != null) {
+            recorded.readByName = enumType;
         }
-        recorded.readByName = enumType;
-        return true;
+        return recorded != null;
     }
 
     /** Records the unknown properties of one read, and supplies values for missing properties. */
@@ -265,6 +264,7 @@ final class StoredProperties {
                         values.assignParameter(property, value);
                     }
                 }
+                flags.passToSetter(context, property, values);
             }
             return delegate().createFromObjectWith(context, properties, values);
         }

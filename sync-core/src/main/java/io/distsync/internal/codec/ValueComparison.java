@@ -1,5 +1,8 @@
 package io.distsync.internal.codec;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
+
 import io.distsync.internal.codec.ClassLayout.Property;
 import io.distsync.internal.codec.Difference.Grade;
 import io.distsync.internal.value.ApplicationFields;
@@ -24,6 +27,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +116,8 @@ final class ValueComparison {
     private boolean hasCustomHandler(Object part) {
         Customizations custom = Objects.requireNonNull(conversions).form().customizations();
         Property property = scope.property();
-        return !custom.handlersOf(part.getClass()).isEmpty()
+        return custom.hasMixIn(part.getClass())
+                || !custom.handlersOf(part.getClass()).isEmpty()
                 || (property != null && !custom.handlersOf(property).isEmpty());
     }
 
@@ -272,7 +278,9 @@ final class ValueComparison {
         for (Property flag : form.layout(written.getClass()).properties()) {
             if (flag.accessor().getName().equals(field.getName())) {
                 String remedy = "add @JsonProperty(\"" + flag.name() + "\") to the field, or rename the field";
-                return new Difference("is written as '" + flag.name() + "', and not read", remedy, difference.grade());
+                Difference unread =
+                        new Difference("is written as '" + flag.name() + "', and not read", remedy, difference.grade());
+                return Objects.equals(flag.valueIn(written), Fields.read(field, written)) ? unread : difference;
             }
         }
         String remedy = "give it a getter that Jackson writes, or declare it transient if it may be lost";
@@ -335,38 +343,39 @@ final class ValueComparison {
                 : Containers.elements(container);
     }
 
-    /** Pairs the elements by a hash of their content. Only an element that a conversion changed needs a search. */
-    @SuppressWarnings("JdkObsolete") // An element may be null.
+    /** Pairs the elements by a hash of their content, and the rest by one of their JSON. Only what remains then needs a search. */
     private @Nullable Difference compareInAnyOrder(Collection<?> written, Collection<?> read) {
-        Map<Integer, List<@Nullable Object>> unmatched = new LinkedHashMap<>();
-        read.forEach(each -> unmatched
-                .computeIfAbsent(hashOf(each), hash -> new LinkedList<>())
-                .add(each));
-        List<@Nullable Object> converted = new ArrayList<>();
-        for (Object element : written) {
-            List<@Nullable Object> similar = unmatched.getOrDefault(hashOf(element), List.of());
-            if (similar.isEmpty() || removeMatch(element, similar, null) != null) {
-                converted.add(element);
-            }
-        }
-        List<@Nullable Object> rest = new LinkedList<>();
-        unmatched.values().forEach(rest::addAll);
         Difference worst = null;
-        for (Object element : converted) {
-            Difference difference = removeMatch(element, rest, worst);
-            if (endsSearch(difference)) {
-                Difference closest = removeMatch(element, unmatched.getOrDefault(hashOf(element), List.of()), null);
-                return endsSearch(closest) ? closest : difference;
-            } else if (difference != null) {
-                worst = difference;
-                var unused = removeMatch(element, rest, worst);
+        Difference closest = null;
+        List<ToIntFunction<@Nullable Object>> hashes = List.of(
+                ApplicationFields::contentHash,
+                part -> conversions == null ? 0 : conversions.hashOfJson(part),
+                part -> 0);
+        for (ToIntFunction<@Nullable Object> hash : hashes) {
+            Function<@Nullable Object, Integer> bucket =
+                    part -> hash.applyAsInt(part instanceof Map.Entry<?, ?> entry ? entry.getKey() : part);
+            Map<Integer, List<@Nullable Object>> candidates =
+                    read.stream().collect(groupingBy(bucket, LinkedHashMap::new, toCollection(LinkedList::new)));
+            List<@Nullable Object> unpaired = new ArrayList<>();
+            for (Object element : written) {
+                List<?> similar = candidates.getOrDefault(bucket.apply(element), List.of());
+                boolean isAlone = similar.isEmpty();
+                Difference least = removeMatch(element, similar, worst);
+                if (isAlone || endsSearch(least)) {
+                    closest = closest == null ? least : closest;
+                    if (!isAlone && candidates.size() == 1) { // No other candidate is left.
+                        return closest;
+                    }
+                    unpaired.add(element);
+                } else if (least != null) {
+                    worst = least;
+                    var unused = removeMatch(element, similar, worst);
+                }
             }
+            written = unpaired;
+            read = candidates.values().stream().flatMap(List::stream).toList();
         }
         return worst;
-    }
-
-    private static int hashOf(@Nullable Object element) {
-        return ApplicationFields.contentHash(element instanceof Map.Entry<?, ?> entry ? entry.getKey() : element);
     }
 
     /** Removes the first candidate whose difference does not exceed the tolerated one. If there is none, it returns the least difference. */

@@ -1,7 +1,9 @@
 package io.distsync.internal.value;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
@@ -9,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -44,8 +47,7 @@ public final class ApplicationFields {
                                             TemporalAmount.class)
                                     .anyMatch(scalar -> scalar.isAssignableFrom(type)));
             List<Field> fields = find(type);
-            JsonIgnoreProperties annotation = type.getAnnotation(JsonIgnoreProperties.class);
-            List<String> ignored = annotation == null ? List.of() : List.of(annotation.value());
+            List<String> ignored = findIgnored(type);
             return new Facts(
                     fields,
                     fields.stream().filter(field -> !isTransient(field)).toList(),
@@ -145,6 +147,28 @@ public final class ApplicationFields {
                 .flatMap(Fields::declaredBy)
                 .filter(field -> !field.isSynthetic() && field.trySetAccessible())
                 .toList();
+    }
+
+    /** Returns the properties that an annotation of the class or of a method ignores. */
+    private static List<String> findIgnored(Class<?> type) {
+        Stream<String> ofClass = Stream.ofNullable(type.getAnnotation(JsonIgnoreProperties.class))
+                .flatMap(annotation -> Stream.of(annotation.value()));
+        try {
+            return Stream.concat(
+                            ofClass,
+                            Stream.of(Classes.isJdk(type) ? new Method[0] : type.getMethods())
+                                    .filter(method -> method.isAnnotationPresent(JsonIgnore.class))
+                                    .map(method -> propertyOf(method.getName())))
+                    .toList();
+        } catch (LinkageError missingOptionalClass) {
+            return List.of();
+        }
+    }
+
+    /** Returns the name of the property that a getter or a setter stands for. */
+    public static String propertyOf(String method) {
+        String name = method.replaceFirst("^(get|set|is)(?=\\p{Lu})", "");
+        return name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1);
     }
 
     private static long countAll(Class<?> type) {

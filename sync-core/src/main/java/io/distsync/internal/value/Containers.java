@@ -86,7 +86,8 @@ public final class Containers {
         if (container instanceof LinkedHashMap && !Classes.isJdk(type) && evicts(type)) {
             return "evicts entries, but is read as a plain map; declare it with its class, or remove entries in the update";
         }
-        String remedy = ", which is not stored; copy the elements into such a collection in the constructor or setter";
+        String remedy =
+                ", which is not stored; copy the elements into such a collection in the constructor or setter. Jackson prefers a public constructor with parameters";
         if (comparatorOf(container) != null) {
             return "has a comparator" + remedy;
         }

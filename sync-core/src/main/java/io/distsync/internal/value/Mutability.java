@@ -74,7 +74,8 @@ public final class Mutability {
 
     /** Omits the unmodifiable wrappers of {@link Collections}, because the wrapped collection can still change. */
     private static final Pattern IMMUTABLE_CONTAINERS = Pattern.compile(
-            "java\\.util\\.(ImmutableCollections\\$|Collections\\$(Empty|Singleton)).*|java\\.util\\.Optional");
+            "java\\.util\\.(ImmutableCollections\\$|Collections\\$(Empty|Singleton)).*|java\\.util\\.Optional"
+                    + "|com\\.google\\.common\\.collect\\.(Regular|Singleton)Immutable(List|Set|Map|BiMap)");
 
     private static final Pattern SETTER = Pattern.compile("set\\p{Lu}.*");
 

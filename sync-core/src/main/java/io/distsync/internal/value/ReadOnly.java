@@ -129,7 +129,7 @@ public record ReadOnly<T>(T value, boolean isComplete) {
                     && (part instanceof List || part instanceof Set || isWrapper(part))) {
                 return convertCollection((Collection<?>) part);
             }
-            isComplete = false;
+            isComplete &= Mutability.isImmutable(part);
             return part;
         }
 

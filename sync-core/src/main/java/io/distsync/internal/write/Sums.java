@@ -116,7 +116,7 @@ final class Sums<T> {
         byte @Nullable [] start = stored != null ? stored.bytes() : initial == null ? null : format.encode(initial);
         BigDecimal before = start == null ? BigDecimal.ZERO : numberOf(start);
         if (before == null || before.stripTrailingZeros().scale() > 0) {
-            throw new RejectedException(describe(add) + " holds no decimal integer");
+            throw new RejectedException(describe(add) + " holds no decimal integer; change it with update");
         }
         BigDecimal sum = before.add(BigDecimal.valueOf(add.delta()));
         if (sum.abs().compareTo(MAX_SUM) > 0) {
