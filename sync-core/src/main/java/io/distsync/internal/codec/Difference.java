@@ -45,8 +45,8 @@ record Difference(String path, String reason, String remedy, Grade grade, boolea
     }
 
     private static String remedyForClass(Object written, Object read) {
-        if (Failures.isProxy(written)) {
-            return Failures.HIBERNATE_REMEDY;
+        if (JsonFailures.isProxy(written)) {
+            return JsonFailures.HIBERNATE_REMEDY;
         } else if (!Classes.isJdk(read.getClass()) && read.getClass().isInstance(written)) {
             return "name the subclasses with @JsonTypeInfo and @JsonSubTypes";
         } else if (written instanceof BigDecimal && read instanceof Double) {

@@ -133,7 +133,7 @@ final class JsonReader<T> {
 
     private Reading<T> accept(Attempt<T> attempt, byte[] bytes) {
         if (attempt.failure() != null) {
-            throw new Failures(type, plain).undecodable(bytes.length, attempt.failure());
+            throw new JsonFailures(type, plain).undecodable(bytes.length, attempt.failure());
         }
         T value = attempt.value();
         if (value == null) {
@@ -163,7 +163,7 @@ final class JsonReader<T> {
         try {
             return Objects.requireNonNull(form.read(bytes, differences(form, initial, replacesNull), unknown));
         } catch (RuntimeException e) {
-            throw new Failures(type, plain).undecodable(bytes.length, e);
+            throw new JsonFailures(type, plain).undecodable(bytes.length, e);
         }
     }
 

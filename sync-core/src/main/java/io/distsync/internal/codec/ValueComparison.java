@@ -310,7 +310,7 @@ final class ValueComparison {
         }
         Difference ofKey = compare(key, read.getKey());
         if (ofKey != null && key != null && !ApplicationFields.isLeaf(key.getClass())) {
-            ofKey = ofKey.orRemedy(Failures.remedyForKey(key.getClass()));
+            ofKey = ofKey.orRemedy(JsonFailures.remedyForKey(key.getClass()));
         }
         return endsSearch(ofKey) ? ofKey : worse(ofKey, compare(written.getValue(), read.getValue()));
     }

@@ -19,7 +19,7 @@ import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.exc.MismatchedInputException;
 
 /** Explains the exceptions of Jackson. The messages contain names and types, but no values, which may be confidential. */
-record Failures(JavaType type, JsonForm<?> form) {
+record JsonFailures(JavaType type, JsonForm<?> form) {
 
     static final String HIBERNATE_REMEDY =
             "it is a lazy object of Hibernate. While its session is open, copy the data into a record, or"
