@@ -231,7 +231,7 @@ public final class CacheOptions {
      * is copied with Java serialization and stays in memory. If that fails too, it is not cached.
      *
      * <p>Unless this method is called, the cache copies only mutable values. All callers then receive the same instance of a
-     * value that cannot be encoded, and the cache warns once. With {@code false}, the cache neither copies nor warns.
+     * value that cannot be copied exactly. With {@code false}, the cache copies nothing.
      */
     public CacheOptions withCopyValues(boolean value) {
         return with(copy -> copy.copyValues = value);

@@ -16,13 +16,11 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TimeZone;
 import java.util.concurrent.ConcurrentMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,17 +50,13 @@ record ValueClass(
         CONTAINER,
         /** An immutable collection of Guava, whose method creates one from other elements. */
         REBUILT,
-        /** A collection whose method tells whether it has loaded its elements. */
+        /** A collection of Hibernate, whose method tells whether it has loaded its elements. It is copied by its fields. */
         LAZY_CONTAINER,
         /** A proxy whose method returns its target once it has loaded that. */
         LAZY_ENTITY,
-        /** An entity, a record or a collection that is copied by its fields, even if it shares some of them. */
-        DATA,
-        /** Any other class. It is shared as a whole if it has an opaque part, because it may be a client or a counter. */
+        /** Any other class. It is copied by its fields. */
         PLAIN
     }
-
-    private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Embeddable", "Document", "Table");
 
     private static final String GUAVA = "com.google.common.collect.Immutable";
 
@@ -115,10 +109,8 @@ record ValueClass(
                 return of(Kind.REBUILT, factoryOf(base));
             }
         }
-        Method isLoaded =
-                Optional.ofNullable(publicMethod(type, "wasInitialized")).orElse(publicMethod(type, "isInstantiated"));
-        if (isContainer && isLoaded != null) {
-            return of(Kind.LAZY_CONTAINER, isLoaded);
+        if (isContainer && publicMethod(type, "isInstantiated") != null) { // a lazy collection of EclipseLink
+            return of(Kind.OPAQUE, null);
         } else if (publicMethod(type, "getHibernateLazyInitializer") != null) {
             return of(Kind.LAZY_ENTITY, type.getMethod("writeReplace"));
         }
@@ -144,13 +136,9 @@ record ValueClass(
             return of(Kind.OPAQUE, null);
         }
         Constructor<?> constructor = type.isRecord() ? Classes.canonicalConstructor(type) : Classes.allocator(type);
-        boolean isData = isContainer
-                || type.isRecord()
-                || Stream.of(type.getAnnotations())
-                        .anyMatch(it ->
-                                ENTITY_ANNOTATIONS.contains(it.annotationType().getSimpleName()));
+        Method isLoaded = isContainer ? publicMethod(type, "wasInitialized") : null;
         return constructor.trySetAccessible()
-                ? new ValueClass(isData ? Kind.DATA : Kind.PLAIN, fields, null, constructor)
+                ? new ValueClass(isLoaded == null ? Kind.PLAIN : Kind.LAZY_CONTAINER, fields, isLoaded, constructor)
                 : of(Kind.OPAQUE, null);
     }
 

@@ -10,7 +10,6 @@ import io.distsync.internal.value.Fields;
 import io.distsync.internal.value.Mutability;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.util.AbstractMap;
@@ -21,7 +20,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +39,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Copies the data of one value in memory, and shares the parts that are no data, such as clients, locks and counters. */
+/** Copies a value in memory if all its parts are data. A copy that shared another part could be reached through it. */
 @SuppressWarnings({"unchecked", "ReferenceEquality"}) // A copy has the class of its original, or is that original.
 final class ValueCopier {
 
@@ -50,16 +48,31 @@ final class ValueCopier {
 
     private final Queue<Runnable> postponed = new ArrayDeque<>();
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
-    private final IdentityHashMap<Object, Boolean> opaque = new IdentityHashMap<>();
     private final ConstantSearch constants = new ConstantSearch(List.of());
+    private final List<Object> containers = new ArrayList<>();
     private final @Nullable List<@Nullable Object> leaves;
+    private boolean keepsDeclaredClasses = true;
     private int depth;
 
     private ValueCopier(@Nullable List<@Nullable Object> leaves) {
         this.leaves = leaves;
     }
 
-    /** Returns a copy, or the value itself if it has nothing to copy. */
+    /**
+     * Returns a copy, the value itself if it has nothing to copy, or {@code null} if the copy lacks a class or does not find its elements.
+     *
+     * @throws IllegalArgumentException if a part is no data, such as a client, a counter or a relation that is not loaded
+     */
+    static <V> @Nullable V checkedCopyOf(V value) {
+        ValueCopier copier = new ValueCopier(null);
+        V copy = (V) copier.copyAll(value);
+        copier.containers.forEach(copier::requireSameOrder);
+        return copier.keepsDeclaredClasses && copier.containers.stream().allMatch(copier::findsItsElements)
+                ? copy
+                : null;
+    }
+
+    /** Copies a {@linkplain #checkedCopyOf checked copy}. */
     static <V> V copyOf(V value) {
         return (V) new ValueCopier(null).copyAll(value);
     }
@@ -88,10 +101,37 @@ final class ValueCopier {
 
     private Object copyAll(Object value) {
         Object copy = Objects.requireNonNull(copy(value));
+        depth = 1;
         while (!postponed.isEmpty()) {
             postponed.remove().run();
         }
         return copy;
+    }
+
+    /** A comparator may look up its elements by their identity. */
+    private void requireSameOrder(Object container) {
+        Comparator<Object> order = (Comparator<Object>) Containers.comparatorOf(container);
+        if (order != null
+                && keysOf(container).stream().anyMatch(key -> order.compare(key, copies.getOrDefault(key, key)) != 0)) {
+            throw noData(order);
+        }
+    }
+
+    /** A table that is copied by its fields keeps the hash codes of the originals, and a set in a cycle may hash an incomplete copy. */
+    private boolean findsItsElements(Object container) {
+        Object copy = copies.getOrDefault(container, container);
+        return keysOf(copy).size() == keysOf(container).size()
+                && Stream.of(keysOf(copy), copy instanceof Map<?, ?> map ? map.values() : List.of())
+                        .allMatch(
+                                part -> !(part instanceof Set) || part.stream().allMatch(part::contains));
+    }
+
+    private static Collection<?> keysOf(Object container) {
+        return container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container;
+    }
+
+    private static IllegalArgumentException noData(Object part) {
+        return new IllegalArgumentException("a " + part.getClass().getName() + " is no data");
     }
 
     private @Nullable Object copy(@Nullable Object original) {
@@ -106,8 +146,7 @@ final class ValueCopier {
         try {
             return known != null ? known : copy(original, type);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(
-                    "cannot copy a " + original.getClass().getName(), e);
+            throw noData(original);
         }
     }
 
@@ -127,8 +166,13 @@ final class ValueCopier {
     }
 
     private @Nullable Object copy(Object original, ValueClass type) throws ReflectiveOperationException {
+        if (type.kind() == Kind.OPAQUE
+                || (type.kind() == Kind.LAZY_CONTAINER && call(type, original).equals(false))) {
+            throw noData(original);
+        } else if (original instanceof Collection || original instanceof Map) {
+            enter(original);
+        }
         return switch (type.kind()) {
-            case OPAQUE -> share(original);
             case INERT -> copyBuffer(original);
             case ENTRY -> {
                 Map.Entry<?, ?> entry = (Map.Entry<?, ?>) original;
@@ -137,22 +181,39 @@ final class ValueCopier {
                         ? new AbstractMap.SimpleImmutableEntry<>(copy)
                         : copy;
             }
-            case REBUILT -> rebuild(original, type);
+            case REBUILT ->
+                remember(
+                        original,
+                        changesItems(original)
+                                ? Objects.requireNonNull(type.method()).invoke(null, fill(original, standIn(original)))
+                                : original);
             case ARRAY -> copyArray(original);
             case OPTIONAL -> ((Optional<?>) original).map(this::copy);
             case CLONED -> leaf(remember(original, call(type, original)), original);
             case CONTAINER -> copyContainer(original, type);
-            case LAZY_CONTAINER ->
-                call(type, original).equals(true) ? fill(original, standIn(original)) : share(original);
             case LAZY_ENTITY -> {
                 Object target = call(type, original);
-                yield target.getClass().isInstance(original) ? copy(target) : share(original);
+                if (!target.getClass().isInstance(original)) {
+                    throw noData(original);
+                }
+                yield remember(original, Objects.requireNonNull(copy(target)));
             }
-            case DATA, PLAIN ->
-                constants.fieldOf(original) != null || (type.kind() == Kind.PLAIN && hasOpaquePart(original))
+            default ->
+                constants.fieldOf(original) != null
                         ? share(original)
                         : original instanceof Record ? copyRecord(original, type) : copyObject(original, type);
         };
+    }
+
+    /** Inside an object, a concurrent map serves several threads, and a comparator with a state may refer to that object. */
+    private void enter(Object container) {
+        Comparator<?> order = depth > 0 ? Containers.comparatorOf(container) : null;
+        if (container instanceof BlockingQueue
+                || (depth > 0 && container instanceof ConcurrentMap)
+                || (order != null && !Fields.of(order.getClass()).isEmpty() && !isImmutable(order))) {
+            throw noData(container);
+        }
+        containers.add(container);
     }
 
     @SuppressWarnings("UnnecessaryStringBuilder") // The caller expects a builder.
@@ -181,45 +242,6 @@ final class ValueCopier {
         return copy;
     }
 
-    /** The search ends at an entity, whose copy shares such parts. */
-    private boolean hasOpaquePart(Object root) {
-        Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
-        Queue<Object> open = new ArrayDeque<>(List.of(root));
-        for (Object part = open.poll(); part != null; part = open.poll()) {
-            Boolean known = opaque.get(part);
-            if (Boolean.FALSE.equals(known) || isImmutable(part) || !visited.add(part)) {
-                continue;
-            } else if (known != null
-                    || part instanceof ConcurrentMap
-                    || ValueClass.of(part).kind() == Kind.OPAQUE) {
-                opaque.put(root, true);
-                return true;
-            }
-            partsOf(part).filter(Objects::nonNull).forEach(open::add);
-        }
-        visited.forEach(part -> opaque.put(part, false));
-        return false;
-    }
-
-    private Stream<?> partsOf(Object whole) {
-        ValueClass type = ValueClass.of(whole);
-        return switch (type.kind()) {
-            case OPTIONAL -> ((Optional<?>) whole).stream();
-            case ARRAY -> whole instanceof Object[] array ? Stream.of(array) : Stream.empty();
-            case CONTAINER -> (whole instanceof Map<?, ?> map ? map.values() : Containers.elements(whole)).stream();
-            case PLAIN ->
-                constants.fieldOf(whole) != null
-                        ? Stream.empty()
-                        : type.fields().stream()
-                                .filter(field -> !Fields.isTransient(field)
-                                        || field.getType()
-                                                .getPackageName()
-                                                .equals(whole.getClass().getPackageName()))
-                                .map(field -> Fields.read(field, whole));
-            default -> Stream.empty();
-        };
-    }
-
     private Object copyArray(Object original) {
         int length = Array.getLength(original);
         Object array = remember(original, Array.newInstance(original.getClass().getComponentType(), length));
@@ -236,24 +258,26 @@ final class ValueCopier {
     /** A stand-in may lack the declared class. */
     private @Nullable Object copyAs(Class<?> declared, @Nullable Object original) {
         Object copy = copy(original);
-        return declared.isInstance(copy) ? copy : original;
+        boolean fits = declared.isPrimitive() || copy == null || declared.isInstance(copy);
+        keepsDeclaredClasses &= fits;
+        return fits ? copy : original;
     }
 
-    /** A record is shared if its constructor would transform the components once more. */
+    /** The constructor of a record may transform the components once more. */
     private Object copyRecord(Object original, ValueClass type) throws ReflectiveOperationException {
+        depth++;
         @Nullable
         Object[] components = type.fields().stream()
                 .map(field -> copyAs(field.getType(), Fields.read(field, original)))
                 .toArray();
-        try {
-            Object copy = Objects.requireNonNull(type.constructor()).newInstance(components);
-            Object[] received = type.fields().stream()
-                    .map(field -> Fields.read(field, copy))
-                    .toArray();
-            return remember(original, Arrays.deepEquals(components, received) ? copy : original);
-        } catch (InvocationTargetException rejected) {
-            return remember(original, original);
+        depth--;
+        Object copy = Objects.requireNonNull(type.constructor()).newInstance(components);
+        Object[] received =
+                type.fields().stream().map(field -> Fields.read(field, copy)).toArray();
+        if (!Arrays.deepEquals(components, received) || copies.put(original, copy) != null) {
+            throw noData(original);
         }
+        return copy;
     }
 
     private Object copyObject(Object original, ValueClass type) throws ReflectiveOperationException {
@@ -262,36 +286,28 @@ final class ValueCopier {
         for (Field field : type.fields()) { // A set in a cycle may ask for the hash code before the copy is complete.
             field.set(copy, Fields.read(field, original));
         }
-        if (depth >= MAX_DEPTH && !Containers.isContainer(original.getClass())) {
+        if (Containers.isContainer(original.getClass())) {
+            copyFields(original, copy, type);
+        } else if (depth >= MAX_DEPTH) {
             postponed.add(() -> copyFields(original, copy, type));
-            return copy;
+        } else {
+            depth++;
+            copyFields(original, copy, type);
+            depth--;
         }
-        depth++;
-        copyFields(original, copy, type);
-        depth--;
-        Set<?> hashed = copy instanceof Map<?, ?> map ? map.keySet() : copy instanceof Set<?> set ? set : Set.of();
-        return hashed.stream().allMatch(hashed::contains)
-                ? copy
-                : remember(original, original); // A key without equals has moved.
+        return copy;
     }
 
-    /** The transient fields of an entity tie it to its session, and those of a collection hold its contents or its views. */
+    /** The transient fields of a lazy collection tie it to its session. Those of another one hold its contents or its views. */
     private void copyFields(Object original, Object copy, ValueClass type) {
         boolean isContainer = Containers.isContainer(original.getClass());
         for (Field field : type.fields()) {
             Object content = Fields.read(field, original);
-            Object copied;
-            if (content == null
-                    || (isContainer && Fields.isTransient(field) && !Fields.isFinal(field) && isView(content))) {
-                copied = null;
-            } else if (Fields.isTransient(field)
-                    && type.kind() == Kind.DATA
-                    && !isContainer
-                    && !Containers.isContainer(content.getClass())) {
-                copied = copies.getOrDefault(content, content);
-            } else {
-                copied = copyAs(field.getType(), content);
-            }
+            boolean isDropped = isContainer
+                    && Fields.isTransient(field)
+                    && (type.kind() == Kind.LAZY_CONTAINER
+                            || (!Fields.isFinal(field) && content != null && isView(content)));
+            Object copied = isDropped ? Fields.initialValue(field) : copyAs(field.getType(), content);
             try {
                 field.set(copy, copied);
             } catch (IllegalAccessException e) {
@@ -300,24 +316,12 @@ final class ValueCopier {
         }
     }
 
-    private Object rebuild(Object original, ValueClass type) throws ReflectiveOperationException {
-        Object copy = fill(original, standIn(original));
-        Iterator<?> copied = itemsOf(copy).iterator();
-        boolean isUnchanged = itemsOf(original).stream().allMatch(item -> item == copied.next());
-        return remember(
-                original,
-                isUnchanged ? original : Objects.requireNonNull(type.method()).invoke(null, copy));
-    }
-
-    /** Returns the elements, or the keys and values in turn. */
-    private static List<@Nullable Object> itemsOf(Object container) {
-        List<@Nullable Object> items = new ArrayList<>();
-        if (container instanceof Map<?, ?> map) {
-            map.forEach((key, value) -> Collections.addAll(items, key, value));
-        } else {
-            items.addAll((Collection<?>) container);
-        }
-        return items;
+    /** Returns whether the copy of a container has other elements, keys or values than the original. */
+    private boolean changesItems(Object container) {
+        leaf(null, keysOf(container).size());
+        return keysOf(container).stream().anyMatch(key -> copy(key) != key)
+                || (container instanceof Map<?, ?> map
+                        && map.values().stream().anyMatch(value -> copy(value) != value));
     }
 
     private static boolean isView(Object content) {
@@ -329,14 +333,19 @@ final class ValueCopier {
     }
 
     private Object copyContainer(Object original, ValueClass type) throws ReflectiveOperationException {
-        if (original instanceof BlockingQueue
-                || (original instanceof Queue
-                        && !Modifier.isPublic(original.getClass().getModifiers()))) {
-            return Objects.requireNonNull(share(original));
+        if (original instanceof Queue && !Modifier.isPublic(original.getClass().getModifiers())) {
+            throw noData(original);
         } else if (type.method() != null) {
             Object clone = remember(original, call(type, original));
             copyFields(original, clone, type);
-            refill(clone);
+            if (changesItems(original)) {
+                if (clone instanceof Map<?, ?> map) {
+                    map.clear();
+                } else {
+                    ((Collection<?>) clone).clear();
+                }
+                fill(original, clone);
+            }
             copyFields(original, clone, type); // An overridden add method may have counted.
             return clone;
         }
@@ -389,25 +398,5 @@ final class ValueCopier {
             elements.forEach(element -> ((Collection<@Nullable Object>) empty).add(copy(element)));
         }
         return empty;
-    }
-
-    /** Replaces the contents of a clone, and leaves it alone if they are all immutable. */
-    private void refill(Object clone) {
-        List<@Nullable Object> items = itemsOf(clone);
-        leaf(null, items.size());
-        boolean differs = false;
-        for (int i = 0; i < items.size(); i++) {
-            Object copy = copy(items.get(i));
-            differs |= copy != items.set(i, copy);
-        }
-        if (differs && clone instanceof Map<?, ?> map) {
-            map.clear();
-            for (int i = 0; i < items.size(); i += 2) {
-                ((Map<@Nullable Object, @Nullable Object>) map).put(items.get(i), items.get(i + 1));
-            }
-        } else if (differs) {
-            ((Collection<?>) clone).clear();
-            ((Collection<@Nullable Object>) clone).addAll(items);
-        }
     }
 }

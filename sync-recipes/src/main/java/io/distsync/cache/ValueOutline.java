@@ -1,6 +1,7 @@
 package io.distsync.cache;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.distsync.cache.ValueClass.Kind;
 import io.distsync.internal.recipe.cache.AccessOrder;
 import io.distsync.internal.recipe.cache.ConstantSearch;
 import io.distsync.internal.value.Classes;
@@ -19,11 +20,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The least size of a value in JSON, and those of its traits that a comparison of stored fields does not cover:
- * constants, omitted fields, objects that occur twice, comparators and access order. The outline visits each object
+ * constants, omitted fields, objects that occur twice, comparators, access order and JPA collections. The outline visits each object
  * once.
  */
 final class ValueOutline {
@@ -135,10 +137,20 @@ final class ValueOutline {
                 traits.add(new Trait("the value of the field '" + field + "'", summary(content)));
             } else if (!Objects.equals(Fields.initialValue(field), content)) {
                 assigned.add(field);
+                if (content != null && ValueClass.of(content).kind() == Kind.LAZY_CONTAINER && isMapped(field)) {
+                    traits.add(new Trait("the JPA collection in the field '" + field + "'", null));
+                }
                 size += BYTES_PER_FIELD + visit(content);
             }
         }
         return size;
+    }
+
+    /** Hibernate treats an entity with another collection as changed. Any other class has only borrowed the collection. */
+    private static boolean isMapped(Field field) {
+        return Stream.of(field.getDeclaringClass().getAnnotations())
+                .anyMatch(annotation ->
+                        annotation.annotationType().getPackageName().equals("jakarta.persistence"));
     }
 
     /** Reduces an object without {@code equals}, such as a lock, to its class. */

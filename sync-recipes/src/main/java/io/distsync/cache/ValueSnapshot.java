@@ -18,7 +18,7 @@ sealed interface ValueSnapshot<V> {
         return held instanceof Encoded || held instanceof Shallow || held instanceof Local || held instanceof Absent;
     }
 
-    /** A private collection of immutable elements. Cloning it is much faster than decoding it. */
+    /** A private collection of elements that the callers share. Cloning it is much faster than decoding it. */
     record Shallow<V>(V collection) implements ValueSnapshot<V> {
 
         private static final Set<Class<?>> TYPES =

@@ -87,13 +87,18 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
         }
     }
 
-    /** Does not use Java serialization, because such a copy of an entity can no longer load its lazy collections. */
+    /** Serializes only a value that consists of data, because such a copy of a counter or of a lazy relation would not work. */
     private Object copyInMemory(V value, String reason) {
         try {
-            V copy = ValueCopier.copyOf(value);
-            return copy == value ? value : new ValueSnapshot.Local<>(new Copies<>(copy), reason);
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            return absent(reason, e);
+            V copy = ValueCopier.checkedCopyOf(value);
+            return copy == value
+                    ? value
+                    : new ValueSnapshot.Local<>(copy == null ? SerializedValue.of(value) : new Copies<>(copy), reason);
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
+            log.debug("The callers of cache '{}' share a value: {}", cache, e.toString());
+            return ValueSnapshot.Shallow.canClone(value)
+                    ? new ValueSnapshot.Shallow<>(ValueSnapshot.Shallow.cloneOf(value))
+                    : value;
         }
     }
 
@@ -119,21 +124,17 @@ final class ValueSnapshotFormat<V> implements CacheFormat<Object> {
         try {
             return new ValueSnapshot.Local<>(SerializedValue.of(value), reason);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            return absent(reason, e);
+            if (logLimiter.isFirst(LogEvent.CACHE_UNCOPYABLE)) {
+                LogEvent.CACHE_UNCOPYABLE
+                        .on(log)
+                        .log(
+                                "A value of cache '{}' cannot be copied, so it is not cached: {}; a copy in memory fails too: {}",
+                                cache,
+                                reason,
+                                e.toString());
+            }
+            return new ValueSnapshot.Absent<>();
         }
-    }
-
-    private ValueSnapshot<V> absent(String reason, Throwable failure) {
-        if (logLimiter.isFirst(LogEvent.CACHE_UNCOPYABLE)) {
-            LogEvent.CACHE_UNCOPYABLE
-                    .on(log)
-                    .log(
-                            "A value of cache '{}' cannot be copied, so it is not cached: {}; a copy in memory fails too: {}",
-                            cache,
-                            reason,
-                            failure.toString());
-        }
-        return new ValueSnapshot.Absent<>();
     }
 
     /** Returns a new copy of the value, or {@code null} if that fails. */
