@@ -33,7 +33,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,26 +97,19 @@ final class JobCommands {
     Instant triggerAfterCommit(String name) {
         requireStored(name);
         long now = storeTime();
-        Runnable request = () -> {
+        TransactionWatch.get().unlessRolledBack(List.of(this, name), () -> {
             try {
                 var unused = trigger(name, ANY_VERSION, now);
             } catch (RuntimeException e) {
-                logFailedTrigger(name, "its transaction has committed, but the store has not confirmed the request", e);
+                LogEvent.JOBS_TRIGGER_FAILED
+                        .on(log)
+                        .setCause(e)
+                        .log(
+                                "A triggered run of job '{}' may not start, because the store has not confirmed the request",
+                                Text.quote(name));
             }
-        };
-        TransactionWatch.get()
-                .afterCommit(
-                        List.of(this, name),
-                        request,
-                        () -> logFailedTrigger(name, "the outcome of its transaction is unknown", null));
+        });
         return Instant.ofEpochMilli(now);
-    }
-
-    private static void logFailedTrigger(String name, String reason, @Nullable Throwable cause) {
-        LogEvent.JOBS_TRIGGER_FAILED
-                .on(log)
-                .setCause(cause)
-                .log("A triggered run of job '{}' may not start, because {}", Text.quote(name), reason);
     }
 
     private Instant trigger(String name, Consumer<Version> guard, long now) {

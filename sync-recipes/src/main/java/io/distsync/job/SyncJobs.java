@@ -155,8 +155,8 @@ public final class SyncJobs implements AutoCloseable {
      * current one. Requests that no attempt has taken on yet share one run, and a request replaces the waiting retry of an earlier
      * manual run. The run replaces neither a due time nor its retries, but a fixed delay counts from its end.
      *
-     * <p>In a read-write transaction, this method only checks the name. The node stores the request after the commit, and never after a
-     * rollback. It logs {@code sync.jobs.trigger_failed} if that fails.
+     * <p>In a read-write transaction, this method only checks the name. The node stores the request when the transaction has ended, and never after a
+     * known rollback. It logs {@code sync.jobs.trigger_failed} if that fails.
      *
      * @return the due time of the run, unless it shares that of a later request
      * @throws UnknownJobException if no node has stored the job

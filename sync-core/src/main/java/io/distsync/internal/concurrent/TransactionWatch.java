@@ -48,12 +48,10 @@ public class TransactionWatch {
     public void enlist(Object key, Supplier<@Nullable Participant> participant) {}
 
     /**
-     * Runs an action once the read-write transaction of the calling thread has committed, or else now. It replaces an earlier action with
-     * the same key.
-     *
-     * @param onUnknownOutcome runs instead if the transaction may or may not have committed
+     * Runs an action once the read-write transaction of the calling thread has ended without a known rollback, or else now. It replaces an
+     * earlier action with the same key.
      */
-    public void afterCommit(Object key, Runnable action, Runnable onUnknownOutcome) {
+    public void unlessRolledBack(Object key, Runnable action) {
         action.run();
     }
 }

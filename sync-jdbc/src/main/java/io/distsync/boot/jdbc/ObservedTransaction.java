@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -26,7 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /** One physical Spring transaction. It passes its savepoints and its end to the services that have joined it, if any. */
-final class ObservedTransaction implements TransactionSynchronization {
+final class ObservedTransaction implements TransactionSynchronization, PriorityOrdered {
 
     private static final Logger log = LoggerFactory.getLogger(ObservedTransaction.class);
 

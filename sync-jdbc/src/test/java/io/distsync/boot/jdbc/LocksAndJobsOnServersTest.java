@@ -18,6 +18,7 @@ import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
 import io.distsync.error.NotAppliedException;
 import io.distsync.job.SyncJobs;
 import io.distsync.job.UnknownJobException;
+import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.postgres.PostgresServer;
@@ -31,6 +32,7 @@ import jakarta.persistence.Id;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +56,9 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -61,6 +66,8 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -329,6 +336,60 @@ class LocksAndJobsOnServersTest {
         jobs.whenIdle().join();
 
         assertThat(node.bean(Cleanup.class).seen).containsExactly(1, 2);
+    }
+
+    @Test
+    @DisplayName("J23: a trigger in a scope that has joined a finished transaction starts a run")
+    void triggerOfAListenerRuns() {
+        Node node = start(List.of(Jpa.class, Cleanup.class, Listeners.class));
+        SyncJobs jobs = node.bean(SyncJobs.class);
+
+        node.transactions().executeWithoutResult(status -> {
+            node.deposit();
+            node.context()
+                    .publishEvent(new Committed(
+                            () -> node.transactions().executeWithoutResult(joined -> jobs.trigger("cleanup"))));
+        });
+        jobs.whenIdle().join();
+
+        assertThat(node.bean(Cleanup.class).seen).containsExactly(1);
+    }
+
+    @Test
+    @DisplayName("L25: a lock outlasts the afterCommit callbacks, and ends before a listener of any order")
+    void lockEndsBeforeEachListener() {
+        Node node = start(List.of(Jpa.class, Listeners.class));
+        SyncLocks locks = node.bean(SyncLocks.class);
+        List<Boolean> free = new ArrayList<>();
+        Runnable probe = () -> free.add(CompletableFuture.supplyAsync(
+                        () -> locks.tryLock("account", Duration.ZERO).map(LockGrant::release),
+                        task -> new Thread(task).start())
+                .join()
+                .isPresent());
+
+        node.transactions().executeWithoutResult(status -> {
+            node.context().publishEvent(new Committed(probe));
+            locks.runWithLock("account", Duration.ofSeconds(10), grant -> node.deposit());
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    probe.run();
+                }
+            });
+        });
+
+        assertThat(free).containsExactly(false, true);
+    }
+
+    record Committed(Runnable reaction) {}
+
+    @Import(TransactionalEventListenerFactory.class)
+    static class Listeners {
+        @Order(Ordered.HIGHEST_PRECEDENCE)
+        @TransactionalEventListener
+        void onCommit(Committed event) {
+            event.reaction().run();
+        }
     }
 
     @Test

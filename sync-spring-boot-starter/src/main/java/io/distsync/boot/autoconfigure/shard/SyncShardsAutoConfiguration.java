@@ -24,7 +24,6 @@ import io.distsync.boot.internal.shard.SyncShardsProperties;
 import io.distsync.shard.SyncShards;
 import io.distsync.time.TimeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.Objects;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -147,7 +146,7 @@ public final class SyncShardsAutoConfiguration {
     private static MethodInterceptor interceptor(
             AnnotatedMethods<EachShard, ShardMethod> methods, ManagedGroups groups, MissedCalls missedCalls) {
         return call -> {
-            Class<?> beanType = BeanMethods.classOf(Objects.requireNonNull(call.getThis()));
+            Class<?> beanType = BeanMethods.classOf(BeanMethods.beanOf(call));
             String group = methods.of(call.getMethod(), beanType).group();
             return missedCalls.invoke((ProxyMethodInvocation) call, groups.shardsOf(group));
         };

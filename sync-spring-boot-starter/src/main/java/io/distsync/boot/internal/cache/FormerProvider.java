@@ -56,10 +56,15 @@ final class FormerProvider {
                         Stream.ofNullable(binder.bind(name, Duration.class).orElse(null)))
                 .findFirst()
                 .or(() -> caffeine.results()
-                        .map(found -> DurationStyle.detectAndParse(found.group(1)))
-                        .map(time ->
-                                time.isZero() ? Duration.ofMillis(1) : time) // For Caffeine, zero is the shortest time.
+                        .map(found -> parseCaffeine(found.group(1)))
                         .min(Duration::compareTo));
+    }
+
+    /** Caffeine allows underscores and any size in a number, and takes zero for the shortest time. */
+    private static Duration parseCaffeine(String text) {
+        String plain = text.replace("_", "");
+        Duration time = plain.matches("\\+?[1-9]\\d{9,}\\p{Alpha}") ? LONGEST : DurationStyle.detectAndParse(plain);
+        return time.isZero() ? Duration.ofMillis(1) : time;
     }
 
     private static void refuseBeans(ConfigurableListableBeanFactory beans) {

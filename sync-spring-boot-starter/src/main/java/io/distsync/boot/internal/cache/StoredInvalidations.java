@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -27,7 +28,7 @@ import org.springframework.util.function.SingletonSupplier;
  * The invalidations of all caches in one read-write transaction. They enter the {@link InvalidationOutbox} directly before
  * the commit, and leave it when the node has delivered its own writes. Requires spring-tx.
  */
-final class StoredInvalidations implements TransactionSynchronization {
+final class StoredInvalidations implements TransactionSynchronization, PriorityOrdered {
 
     /*
      * Threads. An asynchronous method adds on any thread, so the monitor guards `unstored` and `sends`. Only the thread of

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -105,7 +106,7 @@ final class ThreadCacheTransactions implements CacheTransactions {
                 && TransactionSynchronizationManager.isActualTransactionActive();
     }
 
-    private final class Completion implements TransactionSynchronization {
+    private final class Completion implements TransactionSynchronization, PriorityOrdered {
 
         private final DeferredWrites writes;
         private boolean completing;

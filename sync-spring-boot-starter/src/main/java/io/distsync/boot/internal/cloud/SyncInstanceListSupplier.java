@@ -32,6 +32,7 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
     static final String ZONE_PREFERENCE = "zone-preference";
     static final String WEIGHTED = "weighted";
 
+    private static final String BLOCKING = "blocking:";
     private static final Duration EMPTY_INTERVAL = Duration.ofSeconds(5);
 
     private final ServiceInstanceListSupplier registry;
@@ -85,7 +86,14 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
                 ServiceInstanceListSupplier.builder().withBlockingDiscoveryClient();
         boolean hasCache =
                 context.getBeanProvider(LoadBalancerCacheManager.class).getIfAvailable() != null;
-        return build(hasCache ? builder.withCaching() : builder, context); // Spring Cloud would warn again.
+        if (hasCache) { // Otherwise Spring Cloud would warn again.
+            // The id is the key in the cache, which the supplier of the reactive clients shares.
+            builder.with((same, delegate) -> new Renamed(delegate, BLOCKING + delegate.getServiceId()))
+                    .withCaching()
+                    .with((same, delegate) ->
+                            new Renamed(delegate, delegate.getServiceId().substring(BLOCKING.length())));
+        }
+        return build(builder, context);
     }
 
     private static ServiceInstanceListSupplier build(
@@ -148,6 +156,15 @@ final class SyncInstanceListSupplier extends DelegatingServiceInstanceListSuppli
     /** The discovery clients include the registry, so their cache can hold an instance that has left it. */
     private static List<ServiceInstance> unlessOfRegistry(List<ServiceInstance> instances) {
         return !instances.isEmpty() && instances.get(0) instanceof CloudInstance ? List.of() : instances;
+    }
+
+    private record Renamed(ServiceInstanceListSupplier delegate, String getServiceId)
+            implements ServiceInstanceListSupplier {
+
+        @Override
+        public Flux<List<ServiceInstance>> get() {
+            return delegate.get();
+        }
     }
 
     private record View(CloudInstances instances, String service) implements ServiceInstanceListSupplier {

@@ -9,7 +9,6 @@ import io.distsync.boot.internal.method.CallerTransaction;
 import io.distsync.boot.internal.method.MissedCalls;
 import io.distsync.election.LeaderTerm;
 import io.distsync.internal.message.Text;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +39,7 @@ public final class LeaderInterceptor implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        Object target = Objects.requireNonNull(call.getThis());
+        Object target = BeanMethods.beanOf(call);
         LeaderMethod method = methods.of(call.getMethod(), BeanMethods.classOf(target));
         Participation participation = leaderships.ensureJoined(method.election());
         if (participation == null) {

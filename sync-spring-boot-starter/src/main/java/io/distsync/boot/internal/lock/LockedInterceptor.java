@@ -51,7 +51,7 @@ public final class LockedInterceptor implements MethodInterceptor {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The future is returned to the caller.
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        Object target = Objects.requireNonNull(call.getThis());
+        Object target = BeanMethods.beanOf(call);
         LockedMethod method = methods.of(call.getMethod(), BeanMethods.classOf(target));
         String name = methods.name(method, call.getMethod(), call.getArguments(), target);
         LockGrant grant;

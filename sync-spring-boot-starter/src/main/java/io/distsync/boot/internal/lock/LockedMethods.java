@@ -5,7 +5,6 @@ import io.distsync.boot.internal.method.AnnotatedMethods;
 import io.distsync.boot.internal.method.BeanMethods;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.annotation.RegisterReflection;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -48,7 +47,7 @@ public final class LockedMethods {
     /** Returns the lock name for a call. */
     String name(LockedMethod locked, Method method, @Nullable Object[] arguments, Object target) {
         Class<?> type = BeanMethods.classOf(target);
-        Method specific = AopUtils.getMostSpecificMethod(method, type);
+        Method specific = BeanMethods.implementationOf(method, type);
         MethodBasedEvaluationContext call = new MethodBasedEvaluationContext(
                 new LockedCall(specific, arguments, target, type), specific, arguments, LockName.PARAMETER_NAMES);
         call.setTypeConverter(converter);

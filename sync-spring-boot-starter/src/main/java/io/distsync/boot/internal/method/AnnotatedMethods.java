@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -48,7 +48,7 @@ public final class AnnotatedMethods<A extends Annotation, M> {
 
     /** Returns the resolved attributes of an annotated method. */
     public M of(Method method, Class<?> beanType) {
-        Method specific = AopUtils.getMostSpecificMethod(method, beanType);
+        Method specific = BeanMethods.implementationOf(method, beanType);
         return read.computeIfAbsent(
                 new MethodClassKey(specific, beanType),
                 key -> reader.read(
@@ -78,6 +78,14 @@ public final class AnnotatedMethods<A extends Annotation, M> {
      */
     void check(Object proxy) {
         Class<?> beanType = BeanMethods.classOf(proxy);
+        check(proxy, beanType);
+        // The class behind a repository of Spring Data does not implement its interface.
+        Stream.of(proxy.getClass().getInterfaces())
+                .filter(introduced -> !introduced.isAssignableFrom(beanType))
+                .forEach(introduced -> check(proxy, introduced));
+    }
+
+    private void check(Object proxy, Class<?> beanType) {
         Map<Method, A> annotated =
                 MethodIntrospector.selectMethods(beanType, (MethodIntrospector.MetadataLookup<A>) this::annotation);
         annotated.keySet().forEach(method -> {

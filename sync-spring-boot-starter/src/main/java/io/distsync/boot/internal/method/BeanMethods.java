@@ -2,12 +2,17 @@ package io.distsync.boot.internal.method;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.Objects;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.DecoratingProxy;
@@ -47,6 +52,16 @@ public final class BeanMethods {
                 ? MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<A>)
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, annotation))
                 : Map.of();
+    }
+
+    /** Returns the target of a call, or the proxy if it has none, as an HTTP interface client does. */
+    public static Object beanOf(MethodInvocation call) {
+        return Objects.requireNonNullElseGet(call.getThis(), () -> ((ProxyMethodInvocation) call).getProxy());
+    }
+
+    /** Returns the most specific method. It skips that of a JDK proxy, which lacks the names of its parameters. */
+    public static Method implementationOf(Method method, Class<?> beanType) {
+        return Proxy.isProxyClass(beanType) ? method : AopUtils.getMostSpecificMethod(method, beanType);
     }
 
     /** Returns the class of a bean behind all its proxies. */

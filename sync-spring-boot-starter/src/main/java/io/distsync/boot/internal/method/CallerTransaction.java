@@ -1,7 +1,6 @@
 package io.distsync.boot.internal.method;
 
 import io.distsync.internal.concurrent.TransactionWatch;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -61,15 +60,15 @@ public final class CallerTransaction {
 
         @Override
         public void enlist(Object key, Supplier<@Nullable Participant> participant) {
-            if (SUPPORTED && WatchedTransaction.isActive()) {
+            if (SUPPORTED && WatchedTransaction.isActive() && !ResourcelessTransactions.isCurrent()) {
                 WatchedTransaction.current().enlist(key, participant);
             }
         }
 
         @Override
-        public void afterCommit(Object key, Runnable action, Runnable onUnknownOutcome) {
+        public void unlessRolledBack(Object key, Runnable action) {
             if (isWriting()) {
-                WatchedTransaction.current().addFollowUp(key, action, onUnknownOutcome);
+                WatchedTransaction.current().addFollowUp(key, action);
             } else {
                 action.run();
             }
@@ -85,8 +84,8 @@ public final class CallerTransaction {
             if (!WatchedTransaction.isActive()) {
                 return false;
             }
-            TransactionAttribute attribute = ATTRIBUTES.getTransactionAttribute(
-                    call.getMethod(), BeanMethods.classOf(Objects.requireNonNull(call.getThis())));
+            TransactionAttribute attribute =
+                    ATTRIBUTES.getTransactionAttribute(call.getMethod(), BeanMethods.classOf(BeanMethods.beanOf(call)));
             return attribute == null
                     || (attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW
                             && attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_NOT_SUPPORTED);

@@ -68,7 +68,7 @@ public final class JobCall {
         if (call == null || call.inBody) {
             return null;
         }
-        Class<?> type = BeanMethods.classOf(Objects.requireNonNull(invocation.getThis()));
+        Class<?> type = BeanMethods.classOf(BeanMethods.beanOf(invocation));
         return AopUtils.getMostSpecificMethod(invocation.getMethod(), type)
                         .equals(AopUtils.getMostSpecificMethod(call.method, type))
                 ? call

@@ -60,7 +60,7 @@ public final class MissedCalls implements SchedulingConfigurer {
 
     /** Runs the call for all present parts. A scheduled method is later called again for the parts that it missed. */
     public @Nullable Object invoke(ProxyMethodInvocation call, Parts parts) throws Throwable {
-        BeanMethod key = new BeanMethod(Objects.requireNonNull(call.getThis()), call.getMethod());
+        BeanMethod key = new BeanMethod(BeanMethods.beanOf(call), call.getMethod());
         ScheduledJob job = isStarting() ? jobs.computeIfAbsent(key, it -> newJob(it, call, parts)) : jobs.get(key);
         // If a method needs both shards and a leadership, its job belongs to the outer advice.
         return job != null && job.parts().equals(parts) ? job.invoke(call) : parts.invoke(call, part -> true);

@@ -16,11 +16,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The locks that one Spring transaction keeps, the actions that follow its commit, and the writes that its rollback does not undo. */
-final class WatchedTransaction implements TransactionSynchronization {
+final class WatchedTransaction implements TransactionSynchronization, PriorityOrdered {
 
     /* Threads. Only the thread of the transaction calls. */
 
@@ -31,12 +32,10 @@ final class WatchedTransaction implements TransactionSynchronization {
     private final @Nullable String method = TransactionSynchronizationManager.getCurrentTransactionName();
     private final List<Runnable> checks = new ArrayList<>();
     private final Map<Object, Participant> participants = new HashMap<>();
-    private final Map<Object, FollowUp> followUps = new LinkedHashMap<>();
+    private final Map<Object, Runnable> followUps = new LinkedHashMap<>();
     private final IdentityHashMap<Object, Savepoint> savepoints = new IdentityHashMap<>(1);
     private String lastWritten = "";
     private long writes;
-
-    private record FollowUp(Runnable action, Runnable onUnknownOutcome) {}
 
     private record Savepoint(long writes, int followUps) {}
 
@@ -76,8 +75,8 @@ final class WatchedTransaction implements TransactionSynchronization {
         participants.computeIfAbsent(key, absent -> participant.get());
     }
 
-    void addFollowUp(Object key, Runnable action, Runnable onUnknownOutcome) {
-        followUps.put(key, new FollowUp(action, onUnknownOutcome));
+    void addFollowUp(Object key, Runnable action) {
+        followUps.put(key, action);
     }
 
     @Override
@@ -145,12 +144,12 @@ final class WatchedTransaction implements TransactionSynchronization {
         return method == null ? "a transaction" : "the transaction of " + method;
     }
 
-    /** Follows the writes of the caches, which the next holder or run must see, and precedes the listeners of the application. */
-    private final class Ending implements TransactionSynchronization {
+    /** Follows the writes of the caches, which the next holder or run must see. Its priority precedes a listener of any order. */
+    private final class Ending implements TransactionSynchronization, PriorityOrdered {
 
         @Override
         public int getOrder() {
-            return LOWEST_PRECEDENCE - 1;
+            return LOWEST_PRECEDENCE;
         }
 
         /** Thousands of releases at once would time out behind each other. A store that is silent receives them anyway. */
@@ -173,10 +172,9 @@ final class WatchedTransaction implements TransactionSynchronization {
             if (!participants.isEmpty()) {
                 endInBatches(List.copyOf(participants.values()));
             }
+            // A scope that has joined a finished transaction reports STATUS_UNKNOWN.
             if (status != STATUS_ROLLED_BACK) {
-                followUps
-                        .values()
-                        .forEach(each -> (status == STATUS_COMMITTED ? each.action() : each.onUnknownOutcome()).run());
+                followUps.values().forEach(Runnable::run);
             }
         }
     }

@@ -44,6 +44,8 @@ class CacheSettingsTest {
             spring.cache.redis.time-to-live=2m sync.cache.defaults.time-to-live=1m
             spring.cache.redis.time-to-live=2m sync.cache.caches.user:info.time-to-live=1m
             spring.cache.caffeine.spec=maximumSize=9,expireAfterWrite=1m
+            spring.cache.caffeine.spec=maximumSize=1_000,expireAfterWrite=6_0S
+            spring.cache.caffeine.spec=expireAfterAccess=9223372036854775807d,expireAfterWrite=pt1m
             """)
     void entryEndsAfterTheMinuteThatApplies(String settings) {
         MockPropertySource file = new MockPropertySource();

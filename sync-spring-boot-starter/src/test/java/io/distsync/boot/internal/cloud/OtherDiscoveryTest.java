@@ -143,7 +143,12 @@ class OtherDiscoveryTest {
     /** Spring Cloud uses reactive clients only beside {@code WebClient}. */
     @ParameterizedTest
     @ValueSource(
-            strings = {"reactiveClientIsCached", "reactiveClientIsPreferred", "blockingClientStaysOffTheEventLoop"})
+            strings = {
+                "reactiveClientIsCached",
+                "reactiveClientIsPreferred",
+                "blockingClientStaysOffTheEventLoop",
+                "blockingClientIsPreferredToTheRegistry"
+            })
     @FullBuildTest
     void besideWebFlux(String scenario) throws Exception {
         WebFluxApplications.callBesideWebFlux(getClass(), scenario);
@@ -157,6 +162,17 @@ class OtherDiscoveryTest {
         contexts.withBean(Blocking.class, Blocking::new)
                 .withBean(Reactive.class, Reactive::new)
                 .run(this::assertCachedThroughAnOutage);
+    }
+
+    void blockingClientIsPreferredToTheRegistry() {
+        contexts.withBean(Blocking.class, Blocking::new).run(context -> {
+            SyncRegistry registry = context.getBean(SyncRegistry.class);
+            registry.register(io.distsync.registry.ServiceInstance.of("users", "10.0.0.7", 80)
+                    .withId("own"));
+            eventually().until(() -> !registry.instances("users").all().isEmpty());
+
+            assertCachedThroughAnOutage(context);
+        });
     }
 
     void blockingClientStaysOffTheEventLoop() {

@@ -1,14 +1,28 @@
 package io.distsync.boot.internal.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.SyncService;
+import io.distsync.backend.SyncBackend;
+import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
+import io.distsync.config.ConfigChange;
+import io.distsync.config.SyncConfig;
+import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** A later import beats an earlier one, as Spring Boot defines it. */
 @SlowTest
@@ -23,7 +37,14 @@ class ImportOrderTest extends ConfigApplications {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"override.properties", "optional:nesting.properties", "configtree:%s/tree/"})
+    @ValueSource(
+            strings = {
+                "override.properties",
+                "optional:nesting.properties",
+                "configtree:%s/tree/",
+                "optional:absent.properties;override.properties",
+                "remote:file"
+            })
     void laterImportBeatsTheStore(String later) throws IOException {
         file(
                 "application.properties",
@@ -46,6 +67,75 @@ class ImportOrderTest extends ConfigApplications {
         app.set("pool.name=stored", "pool.hosts=b");
 
         assertThat(app.pool().name()).isEqualTo("stored");
+    }
+
+    @Test
+    void storeRanksBetweenAFileAndALaterImportOfAnotherKind() throws IOException {
+        file("application.properties", "spring.config.import=override.properties,optional:sync:,remote:vault");
+        App app = start(application());
+
+        app.set("pool.name=stored", "pool.max-connections=3");
+
+        assertThat(app.pool()).isEqualTo(new Pool(3, "vault", List.of()));
+    }
+
+    @Test
+    void importsWhoseSourcesCannotBeToldApartFailTheStart() throws IOException {
+        file("application.properties", "spring.config.import=remote:consul,optional:sync:,remote:vault");
+
+        assertThatThrownBy(() -> start(application()))
+                .isInstanceOf(SyncConfigurationException.class)
+                .hasMessageContainingAll("'remote:vault'", "'remote:consul'");
+    }
+
+    @Test
+    @ServerTest
+    void laterImportOfAVariableBeatsTheStore() throws Exception {
+        Path output = directory.resolve("output");
+        ProcessBuilder child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        getClass().getName(),
+                        directory.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        child.environment().putAll(Map.of("EARLIER", "pool.max-connections=7", "LATER", "pool:\n  name: variable"));
+        file("application.properties", "spring.config.import=env:EARLIER,optional:sync:,env:LATER[.yaml]");
+
+        assertThat(child.start().waitFor()).as(Files.readString(output)).isZero();
+        assertThat(output).content().contains(new Pool(3, "variable", List.of()).toString());
+    }
+
+    /** Prints the properties of the application in a directory, after a change in the store. */
+    public static void main(String[] arguments) {
+        ImportOrderTest test = new ImportOrderTest();
+        test.directory = Path.of(arguments[0]);
+        try {
+            App app = test.start(test.application());
+            app.set("pool.name=stored", "pool.max-connections=3");
+            System.out.println(app.pool());
+        } finally {
+            test.stopApplications();
+        }
+    }
+
+    @Test
+    void nameWithASpaceFailsAMandatoryImportThatFindsNothing() throws IOException {
+        file("application.properties", "spring.config.import=sync:", "spring.application.name=orders ");
+        try (LocalSyncBackend store = LocalSyncBackend.create();
+                SyncService writer = SyncService.using(store);
+                SyncConfig config = SyncConfig.builder(writer, "orders ").build()) {
+            Supplier<SpringApplicationBuilder> application = () -> application()
+                    .initializers((GenericApplicationContext context) -> context.registerBean(
+                            SyncBackend.class, () -> store, bean -> bean.setDestroyMethodName("")));
+            assertThatThrownBy(() -> start(application.get())).hasStackTraceContaining("'orders '");
+
+            config.write(ConfigChange.of(config.read("default")).set("pool.name", "stored"));
+
+            assertThat(start(application.get()).pool().name()).isEqualTo("stored");
+        }
     }
 
     @Test

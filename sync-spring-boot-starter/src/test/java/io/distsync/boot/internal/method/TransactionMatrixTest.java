@@ -135,7 +135,7 @@ class TransactionMatrixTest {
                         String row = form.name() + ", caller " + caller + ", fails " + fails;
                         List<Boolean> lockedAtEnd = new ArrayList<>();
                         Runnable body = () -> {
-                            afterTransaction(() -> lockedAtEnd.add(isLocked(locks)));
+                            atEndOfTransaction(() -> lockedAtEnd.add(isLocked(locks)));
                             write(fails);
                         };
 
@@ -269,19 +269,14 @@ class TransactionMatrixTest {
     }
 
     /** Runs the action after the current transaction and before all other synchronizations, or now without one. */
-    private static void afterTransaction(Runnable action) {
+    private static void atEndOfTransaction(Runnable action) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             action.run();
             return;
         }
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
-            public int getOrder() {
-                return HIGHEST_PRECEDENCE;
-            }
-
-            @Override
-            public void afterCompletion(int status) {
+            public void beforeCompletion() {
                 action.run();
             }
         });

@@ -282,6 +282,9 @@ public final class ConfigImport {
                 // Spring Boot fails the start if it creates a bean with one of these problems.
                 binder.tolerate(check.apply(sources.installed()));
             }
+            if (skipReason == null) {
+                choice.requireDocumentsIfMisspelt(sources.installed());
+            }
         } finally {
             // Logging is not initialized while load() runs.
             if (skipReason != null) {

@@ -1,8 +1,12 @@
 package io.distsync.boot.internal.config.importing;
 
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,11 +28,16 @@ import org.springframework.core.env.PropertySource;
 final class LaterImports {
 
     private static final String CONFIG_TREE = "configtree:";
-    private static final Pattern FOREIGN = Pattern.compile("(?!file:|classpath\\*?:|env:|https?:)[\\w-]{2,}:");
+    private static final String VARIABLE = "env:";
+    private static final Pattern FOREIGN =
+            Pattern.compile("(?!file:|classpath\\*?:|configtree:|env:|sync:|https?:)[\\w-]{2,}:");
 
     private final ConfigurableEnvironment environment;
     private final List<PropertySource<?>> lower;
     private final List<PropertySource<?>> later = new ArrayList<>();
+
+    /** The later imports whose sources name neither their location nor its scheme, as those of a vault do, with their importers. */
+    private final Map<ConfigDataLocation, PropertySource<?>> anonymous = new LinkedHashMap<>();
 
     LaterImports(ConfigurableEnvironment environment, ImportLoader.Marker marker) {
         this.environment = environment;
@@ -42,6 +51,7 @@ final class LaterImports {
                         .dropWhile(location -> !location.equals(marker.location()))
                         .skip(1)
                         .forEach(location -> add(location, source)));
+        anonymous.forEach(this::addAnonymous);
     }
 
     List<String> names() {
@@ -53,41 +63,65 @@ final class LaterImports {
                 Stream.ofNullable(ConfigurationPropertySource.from(source)).toList(),
                 new PropertySourcesPlaceholdersResolver(environment));
         return binder.bind("spring.config.import", Bindable.listOf(String.class)).orElse(List.of()).stream()
-                .flatMap(location -> Stream.ofNullable(ConfigDataLocation.of(location)));
+                .flatMap(location -> Stream.ofNullable(ConfigDataLocation.of(location)))
+                .filter(location -> !location.getValue().isEmpty());
     }
 
     private void add(ConfigDataLocation location, PropertySource<?> importer) {
-        sourcesOf(location, importer).filter(source -> !later.contains(source)).forEach(source -> {
-            later.add(source);
-            importsOf(source).forEach(nested -> add(nested, source));
-        });
-    }
-
-    /** The sources of a vault or a configuration server do not name their location. They precede the importer, or all files. */
-    private Stream<PropertySource<?>> sourcesOf(ConfigDataLocation location, PropertySource<?> importer) {
-        if (location.hasPrefix(CONFIG_TREE)) {
-            return lower.stream()
-                    .filter(source -> source instanceof ConfigTreePropertySource tree
-                            && tree.getSource().toAbsolutePath().startsWith(rootOf(location)));
-        } else if (!FOREIGN.matcher(location.getValue()).lookingAt()) {
-            return lower.stream().filter(source -> source.getName().contains("via location '" + location + "'"));
+        if (isAnonymous(location)) {
+            anonymous.put(location, importer);
         }
-        boolean isInFile = lower.contains(importer);
-        List<PropertySource<?>> foreign = lower.stream()
-                .takeWhile(source -> isInFile ? !source.equals(importer) : !isFile(source) || later.contains(source))
-                .filter(source -> !isFile(source) && !(source instanceof DefaultPropertiesPropertySource))
-                .toList();
-        return foreign.stream().anyMatch(source -> namesScheme(source, location))
-                ? foreign.stream().filter(source -> namesScheme(source, location))
-                : foreign.stream()
-                        .takeWhile(source -> importsOf(importer)
-                                .takeWhile(earlier -> !earlier.equals(location))
-                                .noneMatch(earlier -> namesScheme(source, earlier)));
+        lower.stream()
+                .filter(source -> names(source, location) && !later.contains(source))
+                .forEach(source -> {
+                    later.add(source);
+                    importsOf(source).forEach(nested -> add(nested, source));
+                });
     }
 
-    private static boolean namesScheme(PropertySource<?> source, ConfigDataLocation location) {
+    /** The sources of such an import precede the importer, or all files. */
+    private void addAnonymous(ConfigDataLocation location, PropertySource<?> importer) {
+        boolean isInFile = lower.contains(importer);
+        List<PropertySource<?>> candidates = lower.stream()
+                .takeWhile(source -> isInFile ? !source.equals(importer) : !isFile(source) || later.contains(source))
+                .filter(source -> !later.contains(source) && !(source instanceof DefaultPropertiesPropertySource))
+                .toList();
+        List<ConfigDataLocation> others = Stream.concat(Stream.of(importer), candidates.stream())
+                .flatMap(this::importsOf)
+                .filter(other -> !anonymous.containsKey(other))
+                .toList();
+        List<PropertySource<?>> found = candidates.stream()
+                .filter(source -> !isFile(source) && others.stream().noneMatch(other -> names(source, other)))
+                .toList();
+        Optional<ConfigDataLocation> rival =
+                others.stream().filter(this::isAnonymous).findFirst();
+        if (rival.isPresent() && !found.isEmpty()) {
+            throw new SyncConfigurationException(
+                    "The import '" + location
+                            + "' must beat the stored configuration, but its property sources cannot be told from those of '"
+                            + rival.get() + "', which must not.",
+                    "In spring.config.import, list both imports before sync: or both after it.");
+        }
+        later.addAll(found);
+    }
+
+    private boolean isAnonymous(ConfigDataLocation location) {
+        return FOREIGN.matcher(location.getValue()).lookingAt()
+                && environment.getPropertySources().stream().noneMatch(source -> names(source, location));
+    }
+
+    private static boolean names(PropertySource<?> source, ConfigDataLocation location) {
+        if (location.hasPrefix(CONFIG_TREE)) {
+            return source instanceof ConfigTreePropertySource tree
+                    && tree.getSource().toAbsolutePath().startsWith(rootOf(location));
+        } else if (location.hasPrefix(VARIABLE)) {
+            String name = location.getNonPrefixedValue(VARIABLE).replaceFirst("\\[.*", "");
+            return source.getName().startsWith("System environment variable [" + name + "]");
+        }
         Matcher scheme = FOREIGN.matcher(location.getValue());
-        return scheme.lookingAt() && source.getName().startsWith(scheme.group());
+        return (scheme.lookingAt() && source.getName().startsWith(scheme.group()))
+                || Stream.of(location.split())
+                        .anyMatch(each -> source.getName().contains("via location '" + each + "'"));
     }
 
     private static boolean isFile(PropertySource<?> source) {

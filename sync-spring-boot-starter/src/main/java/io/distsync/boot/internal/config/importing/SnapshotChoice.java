@@ -1,6 +1,7 @@
 package io.distsync.boot.internal.config.importing;
 
 import io.distsync.boot.autoconfigure.InvalidSyncPropertyException;
+import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import io.distsync.config.ConfigSnapshot;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.config.SyncConfig;
@@ -64,6 +65,20 @@ final class SnapshotChoice {
                     "Correct the properties in the store, or override them on the command line. To start a node without the stored values, set "
                             + MAX_VERSIONS + ".PROFILE=0.",
                     new InvalidConfigException(problems));
+        }
+    }
+
+    /** A properties file keeps the spaces at the end of a line. Such a name works as long as the writer has used it too. */
+    void requireDocumentsIfMisspelt(ConfigSnapshot found) {
+        if (!application.equals(application.strip())
+                && !isStored(found)
+                && !optional
+                && !maxVersions.containsValue(0L)) {
+            throw new SyncConfigurationException(
+                    "No configuration is stored for '" + application + "', whose name begins or ends with white space.",
+                    "Import 'sync:" + application.strip()
+                            + "', or remove the space from spring.application.name. The second also renames the"
+                            + " application in its jobs, its registration and its backups.");
         }
     }
 
