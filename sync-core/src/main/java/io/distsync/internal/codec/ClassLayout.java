@@ -117,20 +117,11 @@ final class ClassLayout {
     private final Set<String> ignoredFields = new HashSet<>();
     private final Map<String, String> clearTexts = new HashMap<>();
 
-    /**
-     * Describes a class.
-     *
-     * @param written the names that Jackson's bean serializer writes, or {@code null} if another serializer is in use
-     * @param read the names that Jackson's bean deserializer reads, or {@code null} if another deserializer is in use
-     * @param customized the application's handlers by the names of their properties
-     */
-    ClassLayout(
-            SerializationConfig config,
-            BeanDescription description,
-            @Nullable Set<String> written,
-            @Nullable Set<String> read,
-            Map<String, Set<String>> customized) {
+    ClassLayout(SerializationConfig config, BeanDescription description, BeanClasses beans) {
         type = description.getBeanClass();
+        Set<String> written = beans.written(type);
+        Set<String> read = beans.read(type);
+        Map<String, Set<String>> customized = beans.customized(type);
         isBean = written != null;
         AnnotationIntrospector annotations = config.getAnnotationIntrospector();
         for (BeanPropertyDefinition definition : description.findProperties()) {
@@ -294,8 +285,12 @@ final class ClassLayout {
 
     /** Returns whether the property is {@linkplain #derives derived}, and is no {@linkplain Flags flag} with a field. */
     boolean computes(String name) {
-        String getter = derives(name) ? properties.get(name).accessor().getName() : null;
-        return getter != null && hiddenFields().stream().map(Field::getName).noneMatch(getter::equals);
+        Property property = properties.get(name);
+        return property != null
+                && !property.isReadable()
+                && hiddenFields().stream()
+                        .map(Field::getName)
+                        .noneMatch(property.accessor().getName()::equals);
     }
 
     /** Returns whether the application has declared that the property is not written. */

@@ -201,12 +201,7 @@ final class JsonForm<T> {
         if (layout == null) {
             // The mapper creates the serializer and the deserializer eagerly, and BeanClasses records them.
             var unused = List.of(mapper.writerFor(type), mapper.readerFor(type));
-            layout = new ClassLayout(
-                    mapper.serializationConfig(),
-                    describe(typeOf(type)),
-                    beans.written(type),
-                    beans.read(type),
-                    beans.customized(type));
+            layout = new ClassLayout(mapper.serializationConfig(), describe(typeOf(type)), beans);
             layouts.put(type, layout);
         }
         return layout;

@@ -300,7 +300,8 @@ final class Merge {
             merged.write(json, copied, insertion.getKey() - copied);
             copied = insertion.getKey();
             for (Property property : insertion.getValue()) {
-                if (json[copied - 1] != '{' || property != insertion.getValue().get(0)) {
+                if (json[copied - 1] != '{'
+                        || !property.equals(insertion.getValue().get(0))) {
                     merged.write(',');
                 }
                 merged.writeBytes(property.json());

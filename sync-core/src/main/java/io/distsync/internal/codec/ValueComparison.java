@@ -80,7 +80,7 @@ final class ValueComparison {
         } else if (ApplicationFields.isLeaf(written.getClass())) {
             return compareLeaves(written, read);
         }
-        Map<Object, Visit> known = visits.computeIfAbsent(scope.ceiling(), ceiling -> new IdentityHashMap<>(4));
+        var known = visits.computeIfAbsent(scope.ceiling(), ceiling -> new IdentityHashMap<>(4));
         Visit earlier = known.get(written);
         if (earlier != null && earlier.read() == read && !endsSearch(earlier.result())) {
             return earlier.result();
@@ -344,6 +344,7 @@ final class ValueComparison {
     }
 
     /** Pairs the elements by a hash of their content, and the rest by one of their JSON. Only what remains then needs a search. */
+    @SuppressWarnings("JdkObsolete") // An element may be null.
     private @Nullable Difference compareInAnyOrder(Collection<?> written, Collection<?> read) {
         Difference worst = null;
         Difference closest = null;
