@@ -171,7 +171,7 @@ abstract class SharedCommitConformance {
 
         @JsonValue
         int code() {
-            return ordinal();
+            return this == LOW ? 0 : 1;
         }
     }
 

@@ -57,6 +57,8 @@ record GeneratedClass(String name, Shape shape, List<Member> members) {
 
         final String type;
         final String field;
+
+        @SuppressWarnings("ImmutableEnumChecker") // It comes from List.of.
         final List<String> values;
 
         Kind(String type, String field, String... values) {

@@ -54,8 +54,9 @@ class GeneratedClassesTest {
 
     private static List<GeneratedClass> generate(int count) {
         Random random = new Random(SEED);
+        List<Shape> shapes = List.of(Shape.values());
         return IntStream.range(0, count)
-                .mapToObj(i -> GeneratedClass.random("Value" + i, Shape.values()[i % Shape.values().length], random))
+                .mapToObj(i -> GeneratedClass.random("Value" + i, shapes.get(i % shapes.size()), random))
                 .toList();
     }
 

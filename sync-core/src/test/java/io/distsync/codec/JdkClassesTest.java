@@ -131,7 +131,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Stores the classes of the JDK that Jackson supports, and those that it would read back as something else. */
-@SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // applications use such types
+@SuppressWarnings({"JavaUtilDate", "JdkObsolete", "UnnecessaryStringBuilder"}) // applications use such types
 class JdkClassesTest {
 
     private static final List<Integer> NUMBERS = List.of(3, 1, 2);

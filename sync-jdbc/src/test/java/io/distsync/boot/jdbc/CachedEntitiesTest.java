@@ -60,6 +60,7 @@ import org.springframework.cache.annotation.EnableCaching;
 
 /** Tests that a hit behaves as the result of the cached method does, with the collections of Hibernate and Guava. */
 @SlowTest
+@SuppressWarnings("ReferenceEquality") // A child must refer to its own parent.
 class CachedEntitiesTest {
 
     @AutoClose
