@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The way in which a {@link ValueCopier} treats the objects of one class.
  *
- * @param fields the fields that the classes outside the JDK declare
+ * @param fields the fields that the classes outside the JDK declare, except those that tie an object to a session of Hibernate
  * @param method the {@code clone} method, or the method of a JPA provider that the kind names
  * @param constructor the canonical constructor of a record, or one that leaves the fields empty
  */
@@ -54,9 +55,11 @@ record ValueClass(
         LAZY_CONTAINER,
         /** A proxy whose method returns its target once it has loaded that. */
         LAZY_ENTITY,
-        /** Any other class. It is copied by its fields. */
+        /** Any other class. It is copied by its fields. The method of an enhanced entity returns what loads its lazy attributes. */
         PLAIN
     }
+
+    private static final String HAS_UNLOADED = "hasAnyUninitializedAttributes";
 
     private static final String GUAVA = "com.google.common.collect.Immutable";
 
@@ -79,6 +82,25 @@ record ValueClass(
 
     static ValueClass of(Object value) {
         return KNOWN.get(value.getClass());
+    }
+
+    Object call(@Nullable Object target, Object... arguments) throws ReflectiveOperationException {
+        return Objects.requireNonNull(method).invoke(target, arguments);
+    }
+
+    /** Returns whether Hibernate has nothing left to load. An unloaded proxy names a stand-in as its target. */
+    boolean isLoaded(Object value) throws ReflectiveOperationException {
+        Object loader = kind == Kind.PLAIN && method != null ? call(value) : null;
+        return switch (kind) {
+            case LAZY_CONTAINER -> call(value).equals(true);
+            case LAZY_ENTITY -> !call(value).getClass().getName().startsWith("org.hibernate.");
+            default ->
+                loader == null
+                        || loader.getClass()
+                                .getMethod(HAS_UNLOADED)
+                                .invoke(loader)
+                                .equals(false);
+        };
     }
 
     private static ValueClass of(Kind kind, @Nullable Method method) {
@@ -117,7 +139,7 @@ record ValueClass(
         List<Field> fields = type.isRecord()
                 ? Fields.ofRecord(type)
                 : Fields.of(type).stream()
-                        .filter(field -> !Classes.isJdk(field.getDeclaringClass()))
+                        .filter(field -> !Classes.isJdk(field.getDeclaringClass()) && !belongsToSession(field))
                         .toList();
         boolean inheritsState = Fields.of(type).stream()
                 .anyMatch(field -> Classes.isJdk(field.getDeclaringClass())
@@ -136,10 +158,18 @@ record ValueClass(
             return of(Kind.OPAQUE, null);
         }
         Constructor<?> constructor = type.isRecord() ? Classes.canonicalConstructor(type) : Classes.allocator(type);
-        Method isLoaded = isContainer ? publicMethod(type, "wasInitialized") : null;
+        Method loading = publicMethod(type, isContainer ? "wasInitialized" : "$$_hibernate_getInterceptor");
         return constructor.trySetAccessible()
-                ? new ValueClass(isLoaded == null ? Kind.PLAIN : Kind.LAZY_CONTAINER, fields, isLoaded, constructor)
+                ? new ValueClass(
+                        isContainer && loading != null ? Kind.LAZY_CONTAINER : Kind.PLAIN, fields, loading, constructor)
                 : of(Kind.OPAQUE, null);
+    }
+
+    /** Without its owner, key and snapshot, a collection is new to Hibernate, which then compares it with the database. */
+    private static boolean belongsToSession(Field field) {
+        return field.getName().startsWith("$$_hibernate_")
+                || (field.getDeclaringClass().getSimpleName().equals("AbstractPersistentCollection")
+                        && (Fields.isTransient(field) || !field.getType().isPrimitive()));
     }
 
     private static Method factoryOf(Class<?> immutable) throws NoSuchMethodException {

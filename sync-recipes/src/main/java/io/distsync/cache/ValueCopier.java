@@ -166,8 +166,7 @@ final class ValueCopier {
     }
 
     private @Nullable Object copy(Object original, ValueClass type) throws ReflectiveOperationException {
-        if (type.kind() == Kind.OPAQUE
-                || (type.kind() == Kind.LAZY_CONTAINER && call(type, original).equals(false))) {
+        if (type.kind() == Kind.OPAQUE || !type.isLoaded(original)) {
             throw noData(original);
         } else if (original instanceof Collection || original instanceof Map) {
             enter(original);
@@ -184,20 +183,12 @@ final class ValueCopier {
             case REBUILT ->
                 remember(
                         original,
-                        changesItems(original)
-                                ? Objects.requireNonNull(type.method()).invoke(null, fill(original, standIn(original)))
-                                : original);
+                        changesItems(original) ? type.call(null, fill(original, standIn(original))) : original);
             case ARRAY -> copyArray(original);
             case OPTIONAL -> ((Optional<?>) original).map(this::copy);
-            case CLONED -> leaf(remember(original, call(type, original)), original);
+            case CLONED -> leaf(remember(original, type.call(original)), original);
             case CONTAINER -> copyContainer(original, type);
-            case LAZY_ENTITY -> {
-                Object target = call(type, original);
-                if (!target.getClass().isInstance(original)) {
-                    throw noData(original);
-                }
-                yield remember(original, Objects.requireNonNull(copy(target)));
-            }
+            case LAZY_ENTITY -> remember(original, Objects.requireNonNull(copy(type.call(original))));
             default ->
                 constants.fieldOf(original) != null
                         ? share(original)
@@ -224,17 +215,10 @@ final class ValueCopier {
             ByteBuffer copy = bytes.hasArray()
                     ? ByteBuffer.wrap(bytes.array().clone()).slice(bytes.arrayOffset(), bytes.capacity())
                     : bytes.duplicate();
-            return leaf(
-                    remember(
-                            original,
-                            copy.order(bytes.order()).limit(bytes.limit()).position(bytes.position())),
-                    original);
+            copy.order(bytes.order()).limit(bytes.limit()).position(bytes.position());
+            return leaf(remember(original, copy), original);
         }
         return share(original);
-    }
-
-    private static Object call(ValueClass type, Object target) throws ReflectiveOperationException {
-        return Objects.requireNonNull(type.method()).invoke(target);
     }
 
     private Object remember(Object original, Object copy) {
@@ -298,16 +282,20 @@ final class ValueCopier {
         return copy;
     }
 
-    /** The transient fields of a lazy collection tie it to its session. Those of another one hold its contents or its views. */
+    /** The transient fields of a collection hold its contents or its views. */
     private void copyFields(Object original, Object copy, ValueClass type) {
         boolean isContainer = Containers.isContainer(original.getClass());
         for (Field field : type.fields()) {
             Object content = Fields.read(field, original);
-            boolean isDropped = isContainer
+            if (type.kind() == Kind.LAZY_CONTAINER && field.getType().isPrimitive()) {
+                continue; // A flush changes the flags of a lazy collection, but not its data.
+            }
+            boolean isView = isContainer
                     && Fields.isTransient(field)
-                    && (type.kind() == Kind.LAZY_CONTAINER
-                            || (!Fields.isFinal(field) && content != null && isView(content)));
-            Object copied = isDropped ? Fields.initialValue(field) : copyAs(field.getType(), content);
+                    && !Fields.isFinal(field)
+                    && content != null
+                    && isView(content);
+            Object copied = isView ? null : copyAs(field.getType(), content);
             try {
                 field.set(copy, copied);
             } catch (IllegalAccessException e) {
@@ -336,7 +324,7 @@ final class ValueCopier {
         if (original instanceof Queue && !Modifier.isPublic(original.getClass().getModifiers())) {
             throw noData(original);
         } else if (type.method() != null) {
-            Object clone = remember(original, call(type, original));
+            Object clone = remember(original, type.call(original));
             copyFields(original, clone, type);
             if (changesItems(original)) {
                 if (clone instanceof Map<?, ?> map) {

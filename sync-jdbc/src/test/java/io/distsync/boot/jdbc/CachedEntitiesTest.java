@@ -42,6 +42,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -52,6 +53,7 @@ import org.hibernate.cfg.Configuration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
@@ -63,9 +65,11 @@ import org.springframework.cache.annotation.EnableCaching;
 @SuppressWarnings("ReferenceEquality") // A child must refer to its own parent.
 class CachedEntitiesTest {
 
+    private static final Class<?> LETTER = Letter.enhanced();
+
     @AutoClose
     private static final SessionFactory SESSIONS = new Configuration()
-            .addAnnotatedClasses(Team.class, Player.class, Article.class)
+            .addAnnotatedClasses(Team.class, Player.class, Article.class, Note.class, Memo.class, LETTER)
             .setProperty("hibernate.connection.url", "jdbc:h2:mem:cached")
             .setProperty("hibernate.hbm2ddl.auto", "create")
             .buildSessionFactory();
@@ -133,6 +137,25 @@ class CachedEntitiesTest {
         @OptimisticLock(excluded = true) // Hibernate treats each merged map as changed.
         public Map<String, String> titles = new HashMap<>(Map.of("en", "c"));
     }
+
+    @Entity(name = "Note")
+    public static class Note {
+        @Id
+        @GeneratedValue
+        long id;
+
+        String text = "a";
+
+        @ElementCollection(fetch = FetchType.EAGER)
+        Set<String> tags = new HashSet<>(Set.of("a"));
+
+        @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.PERSIST)
+        @Nullable
+        Note parent;
+    }
+
+    @Entity(name = "Memo")
+    public static class Memo extends Note {}
 
     @EnableCaching
     static class Caching {}
@@ -242,6 +265,87 @@ class CachedEntitiesTest {
             assertThat(SESSIONS.fromSession(session -> session.find(Team.class, id)).name)
                     .isEqualTo("b");
         });
+    }
+
+    private static long newNote(@Nullable Note parent) {
+        Note note = new Note();
+        note.parent = parent;
+        SESSIONS.inTransaction(session -> session.persist(note));
+        return note.id;
+    }
+
+    @Test
+    void hitOfAnEntityThatWasCachedBeforeItsFlushCanBeSaved() {
+        long id = newNote(null);
+        withCache(cache -> {
+            SESSIONS.inTransaction(session -> {
+                Note note = session.find(Note.class, id);
+                note.tags.add("b");
+                cache.put(1, note);
+            });
+            Note hit = hit(cache, Note.class);
+            hit.tags.remove("b");
+
+            SESSIONS.inTransaction(session -> session.merge(hit));
+
+            assertThat(SESSIONS.fromSession(session -> session.find(Note.class, id)).tags)
+                    .containsExactly("a");
+        });
+    }
+
+    @Test
+    void collectionOfAHitCanBeGivenToAnotherEntity() {
+        long id = newNote(null);
+        withCache(cache -> {
+            cache.put(1, SESSIONS.fromSession(session -> session.find(Note.class, id)));
+            Note other = new Note();
+            other.tags = hit(cache, Note.class).tags;
+
+            SESSIONS.inTransaction(session -> session.persist(other));
+
+            assertThat(List.of(id, other.id))
+                    .allSatisfy(each -> assertThat(SESSIONS.fromSession(session -> session.find(Note.class, each)).tags)
+                            .containsExactly("a"));
+        });
+    }
+
+    @Test
+    void collectionIsCopiedWithoutItsOwner() {
+        long id = newNote(new Note());
+        withCache(cache -> {
+            cache.put(1, SESSIONS.fromSession(session -> session.find(Note.class, id).tags));
+            hit(cache, Set.class).clear();
+
+            assertThat(hit(cache, Set.class).size()).isOne();
+        });
+    }
+
+    @Test
+    void loadedProxyOfASubclassIsCopied() {
+        long id = newNote(new Memo());
+        withCache(cache -> SESSIONS.inSession(session -> {
+            Note note = session.find(Note.class, id);
+            Hibernate.initialize(note.parent);
+            cache.put(1, note);
+            hit(cache, Note.class).text = "b";
+
+            assertThat(hit(cache, Note.class).text).isEqualTo("a");
+        }));
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // A letter accepts a text.
+    void enhancedEntityIsCopiedOnceItsAttributesAreLoaded() {
+        SESSIONS.inTransaction(session -> session.persist(BeanUtils.instantiateClass(LETTER)));
+        withCache(cache -> SESSIONS.inSession(session -> {
+            Object managed = session.find(LETTER, 1L);
+            cache.put(1, managed);
+            assertThat(hit(cache, Supplier.class).get()).isEqualTo("text");
+
+            cache.put(1, managed);
+            hit(cache, Consumer.class).accept("changed");
+            assertThat(hit(cache, Supplier.class).get()).isEqualTo("text");
+        }));
     }
 
     @Test
