@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.cache;
 
+import io.distsync.boot.internal.method.ResourcelessTransactions;
 import io.distsync.cache.SyncCache;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +104,8 @@ final class ThreadCacheTransactions implements CacheTransactions {
 
     private static boolean isActive() {
         return TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.isActualTransactionActive();
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && !ResourcelessTransactions.isCurrent();
     }
 
     private final class Completion implements TransactionSynchronization, PriorityOrdered {

@@ -3,7 +3,9 @@ package io.distsync.boot.internal.method;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,8 +95,19 @@ public final class AnnotatedMethods<A extends Annotation, M> {
             M unused = of(method, beanType);
         });
         if (!annotated.isEmpty() && !checked.contains(beanType)) {
-            SelfInvocations.refuse(ClassUtils.getUserClass(beanType), annotated);
+            Map<Method, A> own = new HashMap<>(annotated);
+            own.keySet().removeIf(method -> beanType.isInterface() && isOfFragment(method));
+            SelfInvocations.refuse(ClassUtils.getUserClass(beanType), own);
             checked.add(beanType);
         }
+    }
+
+    /** A repository passes such a call to another bean, which has its own proxy. */
+    private boolean isOfFragment(Method method) {
+        return !method.isDefault()
+                && checked.stream()
+                        .anyMatch(bean -> !bean.isInterface()
+                                && !Proxy.isProxyClass(bean)
+                                && method.getDeclaringClass().isAssignableFrom(bean));
     }
 }

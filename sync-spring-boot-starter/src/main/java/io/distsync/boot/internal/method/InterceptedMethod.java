@@ -5,6 +5,7 @@ import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -29,11 +30,15 @@ public record InterceptedMethod(Class<? extends Annotation> annotation, String p
 
     /** Describes a method of a bean. */
     public static InterceptedMethod of(Class<? extends Annotation> annotation, Method method, Class<?> beanType) {
+        Class<?> owner =
+                Proxy.isProxyClass(beanType) || !method.getDeclaringClass().isAssignableFrom(beanType)
+                        ? method.getDeclaringClass()
+                        : beanType;
         return new InterceptedMethod(
                 annotation,
                 Arrays.stream(method.getParameterTypes())
                         .map(Class::getSimpleName)
-                        .collect(Collectors.joining(", ", beanType.getName() + "." + method.getName() + "(", ")")),
+                        .collect(Collectors.joining(", ", owner.getName() + "." + method.getName() + "(", ")")),
                 method.getReturnType());
     }
 

@@ -4,11 +4,12 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Set;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /** Recognizes a transaction of Spring Batch's {@code ResourcelessTransactionManager}, for whose commit no rows wait. */
-final class ResourcelessTransactions {
+public final class ResourcelessTransactions {
 
     private static final String MANAGER =
             "org.springframework.batch.infrastructure.support.transaction.ResourcelessTransactionManager";
@@ -22,20 +23,34 @@ final class ResourcelessTransactions {
 
     private ResourcelessTransactions() {}
 
-    /** The manager stays bound while another one runs a transaction inside the step, and Spring does not name the current manager. */
-    static boolean isCurrent() {
+    /** Keeps the answer for one transaction, because its locks and its caches must agree. */
+    private record Verdict(boolean isResourceless) implements TransactionSynchronization {}
+
+    /** Tests the active transaction. The manager stays bound while another one runs a transaction inside the step, and Spring does not name the current manager. */
+    public static boolean isCurrent() {
         Map<Object, Object> resources = TransactionSynchronizationManager.getResourceMap();
-        return resources.keySet().stream()
-                        .anyMatch(key -> key.getClass().getName().equals(MANAGER))
-                && !(HAS_JDBC && resources.values().stream().anyMatch(ResourcelessTransactions::awaitsCommit))
-                && countScopes() <= 1;
+        if (resources.keySet().stream()
+                .noneMatch(key -> key.getClass().getName().equals(MANAGER))) {
+            return false;
+        }
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof Verdict known) {
+                return known.isResourceless();
+            }
+        }
+        boolean isResourceless =
+                !(HAS_JDBC && resources.values().stream().anyMatch(ResourcelessTransactions::awaitsCommit))
+                        && countScopes() <= 1;
+        TransactionSynchronizationManager.registerSynchronization(new Verdict(isResourceless));
+        return isResourceless;
     }
 
     private static boolean awaitsCommit(Object resource) {
         try {
             return resource instanceof ConnectionHolder holder
+                    && holder.getConnectionHandle() != null
                     && !holder.getConnection().getAutoCommit();
-        } catch (SQLException | IllegalArgumentException unknown) {
+        } catch (SQLException | RuntimeException unknown) {
             return true;
         }
     }

@@ -73,9 +73,11 @@ final class SelfInvocations {
         }
         for (Body entry : check.entries()) {
             Body target = entry.is(Opcodes.ACC_BRIDGE) && entry.calls().size() == 1
-                    ? Objects.requireNonNullElse(check.resolve(entry.calls().get(0)), entry)
+                    ? check.resolve(entry.calls().get(0))
                     : entry;
-            check.follow(entry, target, new HashSet<>());
+            if (target != null) { // A bridge in an interface can lead to an abstract method.
+                check.follow(entry, target, new HashSet<>());
+            }
         }
     }
 

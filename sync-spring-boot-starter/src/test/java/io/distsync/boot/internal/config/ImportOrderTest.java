@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.support.GenericApplicationContext;
@@ -60,6 +61,17 @@ class ImportOrderTest extends ConfigApplications {
     }
 
     @Test
+    void importAfterTheFileThatImportsTheStoreBeatsIt() throws IOException {
+        file("application.properties", "spring.config.import=shared.properties,override.properties");
+        file("shared.properties", "spring.config.import=optional:sync:", "pool.hosts=shared");
+        App app = start(application());
+
+        app.set("pool.name=stored", "pool.hosts=a");
+
+        assertThat(app.pool()).isEqualTo(new Pool(7, "file", List.of("a")));
+    }
+
+    @Test
     void storeBeatsAnEarlierImport() throws IOException {
         file("application.properties", "spring.config.import=override.properties,optional:sync:", "pool.hosts=a");
         App app = start(application());
@@ -77,6 +89,22 @@ class ImportOrderTest extends ConfigApplications {
         app.set("pool.name=stored", "pool.max-connections=3");
 
         assertThat(app.pool()).isEqualTo(new Pool(3, "vault", List.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "optional:configserver:,optional:sync:,remote:vault | vault",
+                "remote:vault,optional:sync:,optional:configserver: | stored"
+            })
+    void configServerThatIsDownKeepsTheOrderOfTheOtherImports(String imports, String winner) throws IOException {
+        file("application.properties", "spring.config.import=" + imports);
+        App app = start(application());
+
+        app.set("pool.name=stored");
+
+        assertThat(app.pool().name()).isEqualTo(winner);
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.core.env.MapPropertySource;
 
-/** Imports {@code remote:NAME} as a source with that name, which sets {@code pool.name}. The sources of Vault and Consul are named so. */
+/** Imports {@code remote:NAME} as a source with that name, which sets {@code pool.name}. The sources of Vault and Consul are named so. A {@code configserver:} is down. */
 public final class NamedImports
         implements ConfigDataLocationResolver<NamedImports.Resource>, ConfigDataLoader<NamedImports.Resource> {
 
@@ -28,12 +28,12 @@ public final class NamedImports
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return location.hasPrefix(PREFIX);
+        return location.hasPrefix(PREFIX) || location.hasPrefix("configserver:");
     }
 
     @Override
     public List<Resource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return List.of(new Resource(location.getNonPrefixedValue(PREFIX)));
+        return location.hasPrefix(PREFIX) ? List.of(new Resource(location.getNonPrefixedValue(PREFIX))) : List.of();
     }
 
     @Override

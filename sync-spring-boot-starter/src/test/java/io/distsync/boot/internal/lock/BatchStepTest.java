@@ -1,8 +1,11 @@
 package io.distsync.boot.internal.lock;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.tier.SlowTest;
@@ -25,6 +28,11 @@ import org.springframework.batch.infrastructure.item.ExecutionContext;
 import org.springframework.batch.infrastructure.item.support.ListItemReader;
 import org.springframework.batch.infrastructure.repeat.RepeatStatus;
 import org.springframework.batch.infrastructure.support.transaction.ResourcelessTransactionManager;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -106,6 +114,41 @@ class BatchStepTest {
         });
 
         assertThat(freeAfterRelease).hasSize(5).containsOnly(false);
+    }
+
+    @Test
+    void stepKeepsNoLockAfterAnInnerTransactionHasReleasedItsConnection() throws Exception {
+        runTasklet(new ResourcelessTransactionManager(), () -> {
+            new JdbcTemplate(database).execute("select 1");
+            new TransactionTemplate(new Unbound()).executeWithoutResult(status -> {});
+            useLock();
+        });
+
+        assertThat(freeAfterRelease).containsExactly(true);
+    }
+
+    @EnableCaching
+    static class Caching {}
+
+    @Test
+    void nextHolderSeesTheEvictionOfAStepWithoutResources() {
+        new ApplicationContextRunner()
+                .withPropertyValues("sync.mode=local", "sync.cache.enabled=true")
+                .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
+                .withUserConfiguration(Caching.class)
+                .run(context -> {
+                    Cache stock =
+                            requireNonNull(context.getBean(CacheManager.class).getCache("stock"));
+                    stock.put("item", 1);
+
+                    runTasklet(new ResourcelessTransactionManager(), () -> {
+                        stock.evict("item");
+                        assertThat(CompletableFuture.supplyAsync(
+                                                () -> stock.get("item"), task -> new Thread(task).start())
+                                        .join())
+                                .isNull();
+                    });
+                });
     }
 
     private void useLock() {

@@ -3,10 +3,13 @@ package io.distsync.boot.internal.config.importing;
 import io.distsync.boot.autoconfigure.SyncConfigurationException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +35,9 @@ final class LaterImports {
     private static final Pattern FOREIGN =
             Pattern.compile("(?!file:|classpath\\*?:|configtree:|env:|sync:|https?:)[\\w-]{2,}:");
 
+    /** These imports name their sources, so without such a source they have loaded nothing. */
+    private static final Pattern NAMING = Pattern.compile("configserver:|aws-secretsmanager:");
+
     private final ConfigurableEnvironment environment;
     private final List<PropertySource<?>> lower;
     private final List<PropertySource<?>> later = new ArrayList<>();
@@ -45,13 +51,20 @@ final class LaterImports {
                 .dropWhile(source -> !source.equals(marker))
                 .skip(1)
                 .toList();
-        environment.getPropertySources().stream()
-                .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
-                .forEach(source -> importsOf(source)
-                        .dropWhile(location -> !location.equals(marker.location()))
-                        .skip(1)
-                        .forEach(location -> add(location, source)));
+        addAfter(marker.location()::equals, new HashSet<>());
         anonymous.forEach(this::addAnonymous);
+    }
+
+    /** Adds the imports that follow one that leads to the store, in its importer and in the importers of that. */
+    private void addAfter(Predicate<ConfigDataLocation> leadsToStore, Set<PropertySource<?>> importers) {
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
+                    && importsOf(source).anyMatch(leadsToStore)
+                    && importers.add(source)) {
+                importsOf(source).dropWhile(leadsToStore.negate()).skip(1).forEach(location -> add(location, source));
+                addAfter(location -> names(source, location), importers);
+            }
+        }
     }
 
     List<String> names() {
@@ -100,13 +113,14 @@ final class LaterImports {
                     "The import '" + location
                             + "' must beat the stored configuration, but its property sources cannot be told from those of '"
                             + rival.get() + "', which must not.",
-                    "In spring.config.import, list both imports before sync: or both after it.");
+                    "List both imports in one spring.config.import, both before sync: or both after it.");
         }
         later.addAll(found);
     }
 
     private boolean isAnonymous(ConfigDataLocation location) {
         return FOREIGN.matcher(location.getValue()).lookingAt()
+                && !NAMING.matcher(location.getValue()).lookingAt()
                 && environment.getPropertySources().stream().noneMatch(source -> names(source, location));
     }
 
