@@ -71,9 +71,8 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
         connection().cut();
         assertThat(failureOf(() -> reads ? node.fetchLatestAsync(topic) : node.sendAsync(topic, Counter.of(1))))
                 .isInstanceOf(DeadlineExceededException.class)
-                .hasMessageStartingWith("topic '" + topic.name() + "' in scripted: no outcome within 300 ms;"
+                .hasMessageStartingWith("topic '" + topic.name() + "' in scripted: not applied within 300 ms;"
                         + " the store has been unreachable since 20")
-                .hasMessageEndingWith("; it was not sent")
                 .cause()
                 .isInstanceOf(BackendUnavailableException.class);
         connection().heal();

@@ -195,7 +195,7 @@ class ParallelFunctionsTest extends ScriptedStoreTestBase {
 
         assertThatThrownBy(() -> map.remove("key"))
                 .isInstanceOf(DeadlineExceededException.class)
-                .hasMessageContainingAll("slow update function", "not sent");
+                .hasMessageContainingAll("slow update function", "not applied");
     }
 
     @Test

@@ -69,8 +69,8 @@ public final class Aggregates<S, C, E> {
         this.log = log;
         this.decider = decider;
         this.deciders = deciders;
-        this.loader = new AggregateLoader<>(
-                log, decider, deciders.checkOf(decider), new InitialStates<>(decider.initial(), log.topic()));
+        this.loader =
+                new AggregateLoader<>(log, decider, deciders.checkOf(decider), decider.initialStates(log.topic()));
         SnapshotSettings<S> settings = decider.snapshots();
         this.snapshots = settings == null ? null : new SnapshotWriter<>(log.topic(), settings);
         this.locks = new ConcurrentHashMap<>();

@@ -1,10 +1,13 @@
 package io.distsync.event;
 
+import io.distsync.internal.service.RawTopic;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,19 +20,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Decider<S, C, E> {
 
-    private final S initial;
+    private final Function<RawTopic, InitialStates<S>> initial;
     private final BiFunction<S, C, List<E>> decide;
     private final BiFunction<S, E, S> evolve;
     private final @Nullable SnapshotSettings<S> snapshots;
     private final @Nullable AggregateType aggregateType;
 
     private Decider(
-            S initial,
+            Function<RawTopic, InitialStates<S>> initial,
             BiFunction<S, C, List<E>> decide,
             BiFunction<S, E, S> evolve,
             @Nullable SnapshotSettings<S> snapshots,
             @Nullable AggregateType aggregateType) {
-        this.initial = Objects.requireNonNull(initial, "initial");
+        this.initial = initial;
         this.decide = Objects.requireNonNull(decide, "decide");
         this.evolve = Objects.requireNonNull(evolve, "evolve");
         this.snapshots = snapshots;
@@ -39,13 +42,25 @@ public final class Decider<S, C, E> {
     /**
      * Returns a decider without snapshots.
      *
-     * @param initial the state of a stream without events
+     * @param initial the state of a stream without events. Each stream starts from a copy of it
      * @param decide returns the events that a command causes, or throws to refuse the command
      * @param evolve returns the state after an event; it may change its argument in place
      */
     public static <S, C, E> Decider<S, C, E> of(
             S initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve) {
-        return new Decider<>(initial, decide, evolve, null, null);
+        Objects.requireNonNull(initial, "initial");
+        return new Decider<>(topic -> new InitialStates<>(initial, topic), decide, evolve, null, null);
+    }
+
+    /**
+     * Returns a decider as {@link #of} does, for a mutable state that cannot be copied.
+     *
+     * @param initial returns a new state for each call
+     */
+    public static <S, C, E> Decider<S, C, E> ofSupplier(
+            Supplier<S> initial, BiFunction<S, C, List<E>> decide, BiFunction<S, E, S> evolve) {
+        InitialStates<S> states = new InitialStates<>(Objects.requireNonNull(initial, "initial"));
+        return new Decider<>(topic -> states, decide, evolve, null, null);
     }
 
     /**
@@ -95,8 +110,8 @@ public final class Decider<S, C, E> {
         return evolve.getClass();
     }
 
-    S initial() {
-        return initial;
+    InitialStates<S> initialStates(RawTopic topic) {
+        return initial.apply(topic);
     }
 
     List<E> decide(S state, C command) {

@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import io.distsync.event.internal.format.StoredEvent;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventFilter {
 
-    private static final EventFilter ALL = new EventFilter(null, Set.of());
+    private static final EventFilter ALL = new EventFilter(null, Set.of(), false);
 
     private final @Nullable List<Class<?>> classes;
     private final Set<String> ignoredNames;
+    private final boolean ignoresUnknown;
 
-    private EventFilter(@Nullable List<Class<?>> classes, Set<String> ignoredNames) {
+    private EventFilter(@Nullable List<Class<?>> classes, Set<String> ignoredNames, boolean ignoresUnknown) {
+        this.ignoresUnknown = ignoresUnknown;
         this.classes = classes;
         this.ignoredNames = ignoredNames;
     }
@@ -28,14 +31,14 @@ public final class EventFilter {
     }
 
     /**
-     * Returns a filter for the instances of the given classes and interfaces. It ignores all other types, including those
-     * that this node does not know. An event with an upcaster is decoded, because only the result shows its class.
+     * Returns a filter for the instances of the given classes and interfaces. An unknown type name stops the consumer, because it may
+     * replace one of these types. An event with an upcaster is decoded, because only the result shows its class.
      *
      * @throws IllegalArgumentException if no class is given
      */
     public static EventFilter only(Class<?>... classes) {
         ArgumentChecks.atLeast("the number of classes in a filter", classes.length, 1);
-        return new EventFilter(List.of(classes), Set.of());
+        return new EventFilter(List.of(classes), Set.of(), false);
     }
 
     /**
@@ -43,9 +46,19 @@ public final class EventFilter {
      * not need to know. Any other unknown type still stops the consumer.
      */
     public static EventFilter ignoring(String... typeNames) {
-        List<String> names = List.of(typeNames);
-        names.forEach(name -> ArgumentChecks.name("type name", name));
-        return new EventFilter(null, Set.copyOf(names));
+        return ALL.andIgnoring(typeNames);
+    }
+
+    /** Returns a copy that also {@linkplain #ignoring ignores} the given type names, such as a retired one. */
+    public EventFilter andIgnoring(String... typeNames) {
+        Set<String> names = new HashSet<>(ignoredNames);
+        List.of(typeNames).forEach(name -> names.add(ArgumentChecks.name("type name", name)));
+        return new EventFilter(classes, Set.copyOf(names), ignoresUnknown);
+    }
+
+    /** Returns a copy for a service that knows only some types. It ignores each unknown name for good, even a new name of a needed type. */
+    public EventFilter andIgnoringUnknown() {
+        return new EventFilter(classes, ignoredNames, true);
     }
 
     /** Rejects a class that no event can have, because the consumer would silently receive nothing. */
@@ -58,11 +71,14 @@ public final class EventFilter {
 
     /** Returns whether the event must be decoded. */
     boolean mayAccept(StoredEvent event, EventTypes<?> types) {
-        if (classes == null) {
-            return ignoredNames.isEmpty() || !ignoredNames.contains(event.type());
+        if (classes == null && ignoredNames.isEmpty() && !ignoresUnknown) {
+            return true;
         }
-        String type = event.type();
-        return classes.stream().anyMatch(each -> types.mayDecodeTo(type, each));
+        String name = event.type();
+        return !ignoredNames.contains(name)
+                && (types.knows(name)
+                        ? classes == null || classes.stream().anyMatch(each -> types.mayDecodeTo(name, each))
+                        : !ignoresUnknown);
     }
 
     boolean accepts(RecordedEvent<?> event) {
@@ -81,10 +97,11 @@ public final class EventFilter {
 
     @Override
     public String toString() {
-        return "EventFilter[classes=" + classes + ", ignoredNames=" + ignoredNames + "]";
+        return "EventFilter[classes=" + classes + ", ignoredNames=" + ignoredNames + ", ignoresUnknown="
+                + ignoresUnknown + "]";
     }
 
     private List<?> settings() {
-        return Arrays.asList(classes, ignoredNames);
+        return Arrays.asList(classes, ignoredNames, ignoresUnknown);
     }
 }

@@ -85,6 +85,10 @@ public final class EventTypes<E> {
                 && (!name.equals(names.get(decoder.stored())) || type.isAssignableFrom(decoder.stored()));
     }
 
+    boolean knows(String name) {
+        return decoders.containsKey(name);
+    }
+
     void requireSubtypeOf(Class<?> type) {
         if (names.keySet().stream().noneMatch(type::isAssignableFrom)) {
             throw unnamed(type);
@@ -124,8 +128,9 @@ public final class EventTypes<E> {
         StoredEvent.Body body = event.body();
         Decoder<?, E> decoder = decoders.get(body.type());
         if (decoder == null) {
-            throw new UndecodableStateException(event + " has the unknown type '" + Text.quote(body.type())
-                    + "'; register the type or an upcaster");
+            throw new UndecodableStateException(
+                    event + " has the unknown type '" + Text.quote(body.type())
+                            + "'; register the type or an upcaster. To pass over it, add andIgnoring(name) to the EventFilter, or andIgnoringUnknown() if this service knows only some types");
         }
         try {
             return new RecordedEvent<>(

@@ -119,6 +119,11 @@ final class JobCommands {
         return Instant.ofEpochMilli(Objects.requireNonNull(entry.definition()).requested());
     }
 
+    void acceptRepeat(String name, Consumer<Version> guard) {
+        long now = storeTime();
+        var unused = update(name, guard, stored -> stored.withRepeatsUpTo(now));
+    }
+
     private long storeTime() {
         if (!learnClockOffset()) {
             throw new BackendUnavailableException("cannot read the clock of the store");

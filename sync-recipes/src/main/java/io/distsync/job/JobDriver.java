@@ -265,7 +265,11 @@ final class JobDriver implements JobView.Observer {
         }
         if (slot != null) {
             stored.repeatedLayout(slot).ifPresent(shards -> reportRepeat(stored, slot, shards));
-            job.plan(slot, stored);
+            if (job.hold() == null) {
+                job.plan(slot, stored);
+            } else {
+                job.planAll(stored);
+            }
             updateAgenda(name);
             return;
         }
@@ -323,6 +327,21 @@ final class JobDriver implements JobView.Observer {
             unregistered.add(name);
         } else {
             unregistered.remove(name);
+        }
+        if (job != null && job.rule().options().isTransactional()) {
+            reportHold(job);
+        }
+    }
+
+    private void reportHold(LocalJob job) {
+        Disagreements disagreements =
+                Disagreements.of(context.runtime().service().backend());
+        String id = context.topic().name() + "/" + job.name() + " waits";
+        if (job.hold() == null) {
+            disagreements.resolve(Disagreements.Kind.JOB, id);
+        } else {
+            disagreements.report(
+                    Disagreements.Kind.JOB, id, "Job '" + Text.quote(job.name()) + "' waits, because " + job.hold());
         }
     }
 
@@ -411,7 +430,7 @@ final class JobDriver implements JobView.Observer {
         StoredJob stored = view.job(job.name());
         Slot slot = job.firstSlot();
         Facts facts = job.facts(slot, stored);
-        if (job.rule().actionTime(facts) > now) { // Slots of another number of shards have done the work meanwhile.
+        if (job.actionTime(slot, stored) > now) { // Slots of another number of shards have started the work meanwhile.
             job.planAll(stored);
             return CompletableFuture.completedFuture(null);
         }

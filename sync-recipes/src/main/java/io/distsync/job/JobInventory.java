@@ -246,6 +246,13 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
                                 "",
                                 version,
                                 "No scheduled run starts until the job is resumed. A running attempt continues."));
+        if (job.local() != null && String.valueOf(job.local().problem()).endsWith(LocalJob.ACCEPT_REPEAT)) {
+            offers.add(new Resource.Offer(
+                    LocalJob.ACCEPT_REPEAT,
+                    "",
+                    version,
+                    "The run starts again with the new number of shards, so keys may be processed twice."));
+        }
         if (job.status().running().isEmpty()) {
             offers.add(
                     new Resource.Offer(
@@ -329,6 +336,7 @@ final class JobInventory implements ResourceKind, StoredNode.Contributor {
             case "run" -> commands -> commands.trigger(job, guard);
             case "pause" -> commands -> commands.update(job, guard, stored -> stored.withPaused(true));
             case "resume" -> commands -> commands.update(job, guard, stored -> stored.withPaused(false));
+            case LocalJob.ACCEPT_REPEAT -> commands -> commands.acceptRepeat(job, guard);
             case "delete" -> commands -> commands.delete(job, guard);
             default -> throw action.unknown();
         };

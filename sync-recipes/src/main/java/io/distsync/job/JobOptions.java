@@ -17,7 +17,7 @@ public final class JobOptions {
     private static final int MAX_CATCH_UP = 1_000;
     private static final int MAX_ATTEMPTS = 1_000_000;
     private static final JobOptions DEFAULTS =
-            new JobOptions(1, true, JobSchedule.NEVER, 0, 10_000, 3, 0, Duration.ofSeconds(30));
+            new JobOptions(1, true, JobSchedule.NEVER, 0, 10_000, 3, 0, Duration.ofSeconds(30), false);
 
     private final int catchUp;
     private final boolean catchUpOnChange;
@@ -27,6 +27,7 @@ public final class JobOptions {
     private final int repeats;
     private final long timeLimitMillis;
     private final Duration lease;
+    private final boolean transactional;
 
     private JobOptions(
             int catchUp,
@@ -36,7 +37,9 @@ public final class JobOptions {
             long retryDelayMillis,
             int repeats,
             long timeLimitMillis,
-            Duration lease) {
+            Duration lease,
+            boolean transactional) {
+        this.transactional = transactional;
         this.catchUp = catchUp;
         this.catchUpOnChange = catchUpOnChange;
         this.maxCatchUpAgeMillis = maxCatchUpAgeMillis;
@@ -64,7 +67,15 @@ public final class JobOptions {
                     "catch-up must be from 0 to " + MAX_CATCH_UP + " runs, or ALL, but is " + runs);
         }
         return new JobOptions(
-                runs, catchUpOnChange, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+                runs,
+                catchUpOnChange,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                lease,
+                transactional);
     }
 
     /**
@@ -73,7 +84,15 @@ public final class JobOptions {
      */
     public JobOptions withoutCatchUpOnChange() {
         return new JobOptions(
-                catchUp, false, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+                catchUp,
+                false,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                lease,
+                transactional);
     }
 
     /**
@@ -86,7 +105,15 @@ public final class JobOptions {
     public JobOptions withMaxCatchUpAge(Duration value) {
         long millis = JobSchedule.millis("maximum catch-up age", value, Duration.ofSeconds(1));
         return new JobOptions(
-                catchUp, catchUpOnChange, millis, retries, retryDelayMillis, repeats, timeLimitMillis, lease);
+                catchUp,
+                catchUpOnChange,
+                millis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                lease,
+                transactional);
     }
 
     /**
@@ -104,7 +131,8 @@ public final class JobOptions {
                 retryDelayMillis,
                 repeats,
                 timeLimitMillis,
-                lease);
+                lease,
+                transactional);
     }
 
     /**
@@ -116,7 +144,15 @@ public final class JobOptions {
     public JobOptions withRetryDelay(Duration value) {
         long millis = JobSchedule.millis("retry delay", value, Duration.ZERO);
         return new JobOptions(
-                catchUp, catchUpOnChange, maxCatchUpAgeMillis, retries, millis, repeats, timeLimitMillis, lease);
+                catchUp,
+                catchUpOnChange,
+                maxCatchUpAgeMillis,
+                retries,
+                millis,
+                repeats,
+                timeLimitMillis,
+                lease,
+                transactional);
     }
 
     /**
@@ -134,7 +170,8 @@ public final class JobOptions {
                 retryDelayMillis,
                 Ranges.check("repeats", value, 0, MAX_ATTEMPTS),
                 timeLimitMillis,
-                lease);
+                lease,
+                transactional);
     }
 
     /**
@@ -149,7 +186,15 @@ public final class JobOptions {
     public JobOptions withTimeLimit(Duration value) {
         long millis = JobSchedule.millis("time limit", value, Duration.ofMillis(1));
         return new JobOptions(
-                catchUp, catchUpOnChange, maxCatchUpAgeMillis, retries, retryDelayMillis, repeats, millis, lease);
+                catchUp,
+                catchUpOnChange,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                millis,
+                lease,
+                transactional);
     }
 
     /**
@@ -168,7 +213,29 @@ public final class JobOptions {
                 retryDelayMillis,
                 repeats,
                 timeLimitMillis,
-                checked);
+                checked,
+                transactional);
+    }
+
+    /**
+     * Returns a copy for a task that {@linkplain io.distsync.transaction.SyncTransaction#finish finishes} its runs in a transaction. If the number of shards changes within a
+     * run, the job then waits until the former number returns, or until {@link SyncJobs#acceptRepeat}.
+     */
+    public JobOptions transactional() {
+        return new JobOptions(
+                catchUp,
+                catchUpOnChange,
+                maxCatchUpAgeMillis,
+                retries,
+                retryDelayMillis,
+                repeats,
+                timeLimitMillis,
+                lease,
+                true);
+    }
+
+    boolean isTransactional() {
+        return transactional;
     }
 
     int catchUp() {
@@ -217,11 +284,13 @@ public final class JobOptions {
     public String toString() {
         return "JobOptions[catchUp=" + catchUp + ", catchUpOnChange=" + catchUpOnChange + ", maxCatchUpAgeMillis="
                 + maxCatchUpAgeMillis + ", retries=" + retries + ", retryDelayMillis=" + retryDelayMillis + ", repeats="
-                + repeats + ", timeLimitMillis=" + timeLimitMillis + ", lease=" + lease + "]";
+                + repeats + ", timeLimitMillis=" + timeLimitMillis + ", lease=" + lease + ", transactional="
+                + transactional + "]";
     }
 
     private List<?> settings() {
         return Arrays.asList(
+                transactional,
                 catchUp,
                 catchUpOnChange,
                 maxCatchUpAgeMillis,

@@ -24,6 +24,8 @@ final class LocalJob {
 
     private static final Logger log = LoggerFactory.getLogger(LocalJob.class);
 
+    static final String ACCEPT_REPEAT = "accept-repeat";
+
     private final String name;
     private final JobRule rule;
     private final JobTask task;
@@ -32,6 +34,7 @@ final class LocalJob {
     private List<Shard> owned = List.of();
     private Map<Slot, Optional<Shard>> slots;
     private @Nullable String problem;
+    private @Nullable String hold;
 
     /** The monotonic time from which the due times of a new job count. */
     private long knownSinceNanos;
@@ -66,7 +69,7 @@ final class LocalJob {
 
     @Nullable
     String problem() {
-        return problem;
+        return problem != null ? problem : hold;
     }
 
     boolean hasShards() {
@@ -121,6 +124,9 @@ final class LocalJob {
         Stream.concat(before.keySet().stream(), slots.keySet().stream())
                 .filter(slot -> before.containsKey(slot) != slots.containsKey(slot))
                 .forEach(slot -> plan(slot, stored));
+        if (hold != null) {
+            planAll(stored);
+        }
     }
 
     /** Takes effect when the slots are planned again. */
@@ -152,6 +158,7 @@ final class LocalJob {
 
     void planAll(StoredJob stored) {
         problem = null;
+        hold = null;
         slots.keySet().forEach(slot -> plan(slot, stored));
     }
 
@@ -159,12 +166,28 @@ final class LocalJob {
         agenda.put(slot, NEVER);
         if (slots.containsKey(slot) && stored.definition() != null) {
             try {
-                long time = rule.actionTime(facts(slot, stored));
+                long time = actionTime(slot, stored);
                 agenda.put(slot, admission == Admission.NONE ? NEVER : time);
             } catch (RuntimeException e) {
                 onScheduleFailed(e);
             }
         }
+    }
+
+    /** A transactional job does not repeat a run that has started with another number of shards. */
+    long actionTime(Slot slot, StoredJob stored) {
+        Facts facts = facts(slot, stored);
+        Optional<Integer> former =
+                rule.options().isTransactional() ? stored.layoutOfNextRun(slot, facts, rule) : Optional.empty();
+        former.ifPresent(shards -> hold = "a run has started with " + shards + " shards, and would repeat with "
+                + slot.shards() + ". Return to " + shards + " shards until it has finished, or send " + ACCEPT_REPEAT);
+        return former.isPresent() ? NEVER : rule.actionTime(facts);
+    }
+
+    /** Returns why the job waits for an operator, or {@code null}. */
+    @Nullable
+    String hold() {
+        return hold;
     }
 
     void onScheduleFailed(RuntimeException failure) {

@@ -40,6 +40,9 @@ final class StoredJob {
         /** The last due time that any slot has started or finished. */
         long furthestDue;
 
+        /** The last request that any slot has taken on. */
+        long furthestRequest;
+
         /** The progress that all slots have reached, or {@code null} if it must be computed again. */
         @Nullable
         Progress common;
@@ -60,6 +63,8 @@ final class StoredJob {
             layout.states.put(slot, new Versioned<>(value, version));
             layout.furthestDue =
                     Math.max(layout.furthestDue, Math.max(value.progress().due(), runningDue(value)));
+            layout.furthestRequest =
+                    Math.max(layout.furthestRequest, value.progress().request());
             layout.written = version.isNewerThan(layout.written) ? version : layout.written;
         } else {
             layout.states.remove(slot);
@@ -153,6 +158,24 @@ final class StoredJob {
         long due = runningDue(state(slot).value());
         return layouts.entrySet().stream()
                 .filter(other -> due > 0 && other.getKey() != slot.shards() && other.getValue().furthestDue >= due)
+                .map(Map.Entry::getKey)
+                .findAny();
+    }
+
+    /** Returns another number of shards with which the next run of the slot has started, unless an operator has accepted the repeat. */
+    Optional<Integer> layoutOfNextRun(Slot slot, Facts facts, JobRule rule) {
+        Definition job = facts.definition();
+        Run run = facts.unfinishedRun();
+        return layouts.entrySet().stream()
+                .filter(other ->
+                        other.getKey() != slot.shards() && !facts.state().claimed())
+                .filter(other -> {
+                    long due = run != null && !run.manual() ? run.due() : rule.nextDue(job.since(), facts.progress());
+                    return other.getValue().furthestDue >= Math.max(due, job.repeatsUpTo() + 1)
+                            || (facts.isRequested()
+                                    && other.getValue().furthestRequest
+                                            >= Math.max(job.requested(), job.repeatsUpTo() + 1));
+                })
                 .map(Map.Entry::getKey)
                 .findAny();
     }

@@ -1,5 +1,6 @@
 package io.distsync.job;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -42,15 +43,30 @@ record StoredJobEntry(
      * @param since the time up to which no due time counts
      * @param firstDue the first due time of that schedule
      * @param requested the time of the latest request for a manual run, or 0
+     * @param repeatsUpTo the time up to which an operator has accepted that runs repeat with another number of shards, or 0
      */
-    record Definition(String schedule, long since, long firstDue, boolean paused, long requested) {
+    record Definition(
+            String schedule,
+            long since,
+            long firstDue,
+            boolean paused,
+            long requested,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long repeatsUpTo) {
+
+        Definition(String schedule, long since, long firstDue, boolean paused, long requested) {
+            this(schedule, since, firstDue, paused, requested, 0);
+        }
 
         Definition withPaused(boolean value) {
-            return new Definition(schedule, since, firstDue, value, requested);
+            return new Definition(schedule, since, firstDue, value, requested, repeatsUpTo);
         }
 
         Definition withRequest(long now) {
-            return new Definition(schedule, since, firstDue, paused, Math.max(now, requested + 1));
+            return new Definition(schedule, since, firstDue, paused, Math.max(now, requested + 1), repeatsUpTo);
+        }
+
+        Definition withRepeatsUpTo(long now) {
+            return new Definition(schedule, since, firstDue, paused, requested, Math.max(now, requested));
         }
     }
 

@@ -187,6 +187,16 @@ public final class SyncJobs implements AutoCloseable {
     }
 
     /**
+     * Lets a {@linkplain JobOptions#transactional transactional} job repeat the run that has started with another number of shards. Its keys may
+     * then be processed twice.
+     *
+     * @throws UnknownJobException if no node has stored the job
+     */
+    public void acceptRepeat(String name) {
+        commands.acceptRepeat(check(name), JobCommands.ANY_VERSION);
+    }
+
+    /**
      * Deletes the memory and the history of a job. A node that has scheduled the job starts it again as a new one. After an
      * unknown outcome, the job may stay paused until the call is repeated.
      *

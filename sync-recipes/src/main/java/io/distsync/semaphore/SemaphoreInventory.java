@@ -14,7 +14,7 @@ import io.distsync.internal.recipe.queue.LeaseQueues;
 import io.distsync.internal.recipe.queue.StoredQueue;
 import java.util.Optional;
 
-/** The semaphores, including those whose permits are all free. */
+/** The semaphores, including those with only free permits that the store has not dropped. */
 final class SemaphoreInventory implements ResourceKind, OwnedTargets {
 
     private final LeaseQueues queues;

@@ -58,6 +58,7 @@ public final class SyncSemaphore {
     private static final Duration DECLARATION_INTERVAL = Duration.ofSeconds(10);
 
     private final LeaseQueues queues;
+    private final UnusedSemaphores unusedSemaphores;
     private final SyncMap<Contender> map;
     private final String name;
     private final String owner;
@@ -74,6 +75,7 @@ public final class SyncSemaphore {
 
     SyncSemaphore(
             LeaseQueues queues,
+            UnusedSemaphores unusedSemaphores,
             SyncMap<Contender> map,
             String name,
             String owner,
@@ -82,6 +84,7 @@ public final class SyncSemaphore {
             HoldOptions holdOptions,
             Disagreements disagreements) {
         this.queues = queues;
+        this.unusedSemaphores = unusedSemaphores;
         this.map = map;
         this.name = name;
         this.owner = owner;
@@ -173,12 +176,14 @@ public final class SyncSemaphore {
 
     private LockRequest request(int permits, Duration wait) {
         SyncSemaphores.requirePermits(permits, 1);
-        return queues.request(
+        LockRequest created = queues.request(
                 name,
                 new Contender(owner, permits, false),
                 holdOptions,
                 wait,
                 request -> new PermitWaiter(request, this));
+        var unused = created.finished().thenRun(() -> unusedSemaphores.onUsed(name));
+        return created;
     }
 
     /**
@@ -247,9 +252,14 @@ public final class SyncSemaphore {
         return new Range(COMMON_PREFIX, key, lastCapacity + 1, Order.DESCENDING);
     }
 
-    /** Returns the number that applies on this node. Only a resize stores 0. */
+    /** Returns the number that applies on this node. */
     int permitsOf(Contender stored) {
-        return stored.permits() == 0 || RESIZED.matcher(stored.owner()).find() ? stored.permits() : declaredPermits;
+        return isResized(stored) ? stored.permits() : declaredPermits;
+    }
+
+    /** Only a resize stores 0. */
+    static boolean isResized(Contender capacity) {
+        return capacity.permits() == 0 || RESIZED.matcher(capacity.owner()).find();
     }
 
     /** Returns the number that applies, and reports a declaration that has changed since a resize. */

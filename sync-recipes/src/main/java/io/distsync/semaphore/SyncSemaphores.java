@@ -29,8 +29,7 @@ import java.util.Objects;
  * exports.withPermit(Duration.ofSeconds(10), permit -> export(order));
  * }</pre>
  *
- * <p>Any non-empty string is a valid name. The store keeps a semaphore and its number of permits until the topic is
- * deleted.
+ * <p>Any non-empty string is a valid name. The store drops a semaphore about a minute after its last use, unless it was resized.
  */
 public final class SyncSemaphores implements AutoCloseable {
 
@@ -48,6 +47,7 @@ public final class SyncSemaphores implements AutoCloseable {
     public static final int MAX_PERMITS = 500;
 
     private final LeaseQueues queues;
+    private final UnusedSemaphores unused;
     private final Disagreements disagreements;
     private final String owner;
     private final HoldOptions holdOptions;
@@ -59,6 +59,7 @@ public final class SyncSemaphores implements AutoCloseable {
     private SyncSemaphores(RecipeRuntime runtime, Builder builder) {
         disagreements = Disagreements.of(runtime.service().backend());
         queues = new LeaseQueues(runtime, "semaphore", null, builder.metrics);
+        unused = new UnusedSemaphores(runtime, queues);
         owner = builder.owner;
         time = runtime.time();
         holdOptions = new HoldOptions(builder.lease, null);
@@ -86,7 +87,7 @@ public final class SyncSemaphores implements AutoCloseable {
         return semaphores.get(
                 new Declaration(name, permits),
                 () -> new SyncSemaphore(
-                        queues, queues.openMap(name), name, owner, permits, time, holdOptions, disagreements));
+                        queues, unused, queues.openMap(name), name, owner, permits, time, holdOptions, disagreements));
     }
 
     static void requirePermits(int permits, int min) {
@@ -116,6 +117,7 @@ public final class SyncSemaphores implements AutoCloseable {
      */
     @Override
     public void close() {
+        unused.close();
         queues.close();
         semaphores.all().forEach(SyncSemaphore::close);
     }

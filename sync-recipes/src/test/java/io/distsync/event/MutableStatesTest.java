@@ -2,6 +2,7 @@ package io.distsync.event;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.distsync.SyncService;
@@ -11,6 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +96,45 @@ class MutableStatesTest {
                 .withMessageContaining("return a new state");
 
         assertThat(aggregates(new Tally(), Tally::add).load("ada").version()).isZero();
+    }
+
+    /** Neither a constructor nor the codec can copy it, and its lock hides its content. */
+    static final class Account {
+
+        private final LongAdder balance = new LongAdder();
+        private final Lock lock = new ReentrantLock();
+
+        Account(long opening) {
+            balance.add(opening);
+        }
+
+        Account add(Added event) {
+            lock.lock();
+            try {
+                balance.increment();
+            } finally {
+                lock.unlock();
+            }
+            return this;
+        }
+    }
+
+    @Test
+    void stateThatCanBeNeitherCopiedNorWatchedIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> aggregates(new Account(5), Account::add))
+                .withMessageContainingAll(Account.class.getName(), "Decider.ofSupplier");
+    }
+
+    @Test
+    void supplierGivesEachStreamItsOwnState() {
+        Aggregates<Account, String, Added> accounts = store.aggregates(
+                Decider.ofSupplier(() -> new Account(5), (state, item) -> List.of(Added.of(item)), Account::add));
+
+        accounts.handle("ada", "tea");
+
+        assertThat(accounts.load("ada").state().balance.sum()).isEqualTo(6);
+        assertThat(accounts.load("bob").state().balance.sum()).isEqualTo(5);
     }
 
     @Test

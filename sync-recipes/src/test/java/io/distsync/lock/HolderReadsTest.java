@@ -31,6 +31,7 @@ import io.distsync.internal.deployment.NodeState;
 import io.distsync.internal.recipe.queue.QueueEntry;
 import io.distsync.time.VirtualTime;
 import io.distsync.transaction.TransactionParticipant;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -456,16 +457,30 @@ class HolderReadsTest {
     }
 
     @Test
-    void eventLoopIsWarnedWithoutAWait() {
+    @DisplayName("L23: an event loop waits as any holder does")
+    void eventLoopWaits() {
         outage = new CompletableFuture<>();
 
-        assertThat(CompletableFuture.supplyAsync(
-                                this::readUnderLock, task -> new Thread(task, "distsync-redis").start())
-                        .join())
-                .isZero();
+        assertThatThrownBy(CompletableFuture.supplyAsync(
+                        this::readUnderLock, task -> new FastThreadLocalThread(task).start())::join)
+                .hasCauseInstanceOf(NotAppliedException.class);
+        assertThat(Duration.ofNanos(waitedNanos.get())).hasSeconds(30);
 
+        outage.complete(null);
+        assertThat(CompletableFuture.supplyAsync(this::readUnderLock, task -> new FastThreadLocalThread(task).start())
+                        .join())
+                .isOne();
+    }
+
+    @Test
+    @DisplayName("L23: a thread that delivers the replies of the store fails without a wait")
+    void threadOfTheBackendFails() {
+        outage = new CompletableFuture<>();
+
+        assertThatThrownBy(CompletableFuture.supplyAsync(
+                        this::readUnderLock, task -> new Thread(task, "distsync-redis").start())::join)
+                .hasCauseInstanceOf(NotAppliedException.class);
         assertThat(waitedNanos).hasValue(0);
-        assertThat(logged.of(UNCONFIRMED)).singleElement().asString().contains("event loop");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.distsync.event;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -59,7 +60,7 @@ abstract class EventFilterConformance extends ProjectionTestBase {
         appendText(node, "noted");
         appendText(node, "booked.v0");
         appendText(node, "noted.v0");
-        Version end = appendText(node, "newer");
+        Version end = appendText(node, "noted");
         EventStore<Event> store = node.open(
                 Accounts.TYPES
                         .withUpcaster("booked.v0", String.class, text -> new Booked(Long.parseLong(text)))
@@ -74,6 +75,74 @@ abstract class EventFilterConformance extends ProjectionTestBase {
 
         assertThat(handler.whenProcessed(end)).succeedsWithin(BOUND);
         assertThat(received).containsExactly(1L, 7L);
+    }
+
+    @Test
+    @DisplayName("V14: a filter for one class stops at an unknown name, until a node that knows the name takes over")
+    void rollingUpdateAddsTypes() {
+        Node old = new Node();
+        old.book("a", 1);
+        appendText(old, "unrelated");
+        Version end = appendText(old, "booked.v2");
+        Running stopped = start(old, EventFilter.only(Booked.class));
+        assertThat(stopped.when(State.FAILED).problem()).contains("event 2");
+
+        Node upgraded = new Node();
+        EventStore<Event> store = upgraded.open(
+                Accounts.TYPES
+                        .withUpcaster("unrelated", String.class, text -> new Noted(0, text))
+                        .withUpcaster("booked.v2", String.class, text -> new Booked(Long.parseLong(text))),
+                builder -> builder);
+        Model model = model(upgraded, Kind.MAP, Event::amount);
+        Running continued = new Running(
+                store.projection(
+                                "sum",
+                                model.contents(),
+                                ProjectionOptions.defaults().withFilter(EventFilter.only(Booked.class)))
+                        .start(upgraded.elections),
+                model);
+        stopped.projection().close();
+
+        eventually().until(() -> continued.sum() == 8);
+        assertThat(continued.sumAt(end)).isEqualTo(8);
+    }
+
+    @Test
+    @DisplayName("V14: a rebuild passes over a retired name that the filter lists, and stops at another unknown one")
+    void rebuildOverARetiredType() {
+        Node node = new Node();
+        appendText(node, "retired");
+        Version end = node.book("a", 1);
+        Running running = start(node, EventFilter.only(Booked.class).andIgnoring("retired"));
+        assertThat(running.sumAt(end)).isEqualTo(1);
+        long generation = running.projection().status().active().number();
+
+        running.projection().rebuild();
+
+        running.when(status -> status.active().number() > generation);
+        assertThat(running.sumAt(end)).isEqualTo(1);
+        appendText(node, "newer");
+        assertThat(running.when(State.FAILED).problem()).contains("event 3");
+    }
+
+    @Test
+    @DisplayName("V14: a service that knows only some types passes over all others")
+    void partialService() {
+        Node node = new Node();
+        appendText(node, "foreign");
+        node.book("a", 1);
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        EventFilter bookings = EventFilter.only(Booked.class);
+
+        node.store.subscribe(Version.ABSENT, bookings, event -> received.add(-1L), failure::complete);
+        node.store.subscribe(
+                Version.ABSENT,
+                bookings.andIgnoringUnknown(),
+                event -> received.add(event.data().amount()),
+                failure::complete);
+
+        assertThat(failure).succeedsWithin(BOUND).asString().contains("'foreign'", "andIgnoringUnknown()");
+        eventually().untilAsserted(() -> assertThat(received).containsExactly(1L));
     }
 
     @Test

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The conformance suite of {@link SyncJobs}. A subclass supplies the store. */
 @Tag("jobs")
@@ -110,6 +112,59 @@ public abstract class JobConformance extends JobInventoryConformance {
                 .contains("'report'", at(100).toString(), "2 shards", "Pause");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName(
+            "J17: a transactional job waits for the former number of shards, or until an operator accepts the repeat")
+    void transactionalJobDoesNotRepeatADueTime(boolean accepts) {
+        JobOptions options = CATCH_UP_ALL.transactional();
+        Node first = new Node();
+        ShardGroup half =
+                first.shards.join(nodes.unique("tenants"), 2, SHARD_OPTIONS.withMaxShards(1), new ShardListener() {});
+        first.jobs.scheduleForEachShard(JOB, half, EVERY_100, options, recorded(NO_WORK));
+        eventually().until(() -> half.owned().size() == 1);
+        settle(first);
+        moveTo(100, first);
+        first.jobs.close();
+        half.close();
+
+        Node upgraded = new Node();
+        ShardGroup three = scheduleShards(upgraded, 3, options, NO_WORK);
+        awaitOwned(three, 3, upgraded);
+        assertRan(100);
+        assertThat(upgraded.status().problem()).contains("2 shards", "accept-repeat");
+
+        if (accepts) {
+            upgraded.jobs.acceptRepeat(JOB);
+            settle(upgraded);
+            assertRan(100, 100, 100, 100);
+            assertThat(upgraded.status().problem()).isNull();
+        } else {
+            upgraded.jobs.close();
+            three.close();
+            Node returned = new Node();
+            awaitOwned(scheduleShards(returned, 2, options, NO_WORK), 2, returned);
+            assertRan(100, 100);
+        }
+    }
+
+    @Test
+    @DisplayName("J17: a transactional job continues by itself once the former shards have finished their due time")
+    void transactionalJobWaitsForTheRunningAttempt() {
+        Node old = new Node();
+        Blocker blocker = startBlockedRun(old, OPTIONS);
+        Node upgraded = new Node();
+        awaitOwned(scheduleShards(upgraded, 2, CATCH_UP_ALL.transactional(), NO_WORK), 2, upgraded);
+
+        blocker.open();
+        eventually().until(() -> upgraded.status().problem() == null);
+        old.jobs.close();
+        moveTo(200, upgraded);
+
+        assertThat(dueTimesOfShard(0, 2)).containsExactly(at(200));
+        assertThat(Disagreements.of(upgraded.service().backend()).messages()).isEmpty();
+    }
+
     @Test
     @DisplayName("J17: a manual run covers each shard, and each shard keeps four items of history")
     void shardsOnTwoNodes() {
@@ -149,8 +204,12 @@ public abstract class JobConformance extends JobInventoryConformance {
     }
 
     private ShardGroup scheduleShards(Node node, int count, JobTask work) {
+        return scheduleShards(node, count, CATCH_UP_ALL, work);
+    }
+
+    private ShardGroup scheduleShards(Node node, int count, JobOptions options, JobTask work) {
         ShardGroup group = node.shards.join(nodes.unique("tenants"), count, SHARD_OPTIONS, new ShardListener() {});
-        node.jobs.scheduleForEachShard(JOB, group, EVERY_100, CATCH_UP_ALL, recorded(work));
+        node.jobs.scheduleForEachShard(JOB, group, EVERY_100, options, recorded(work));
         return group;
     }
 

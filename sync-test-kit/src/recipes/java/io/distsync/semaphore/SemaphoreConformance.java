@@ -17,6 +17,7 @@ import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.deployment.Disagreements;
+import io.distsync.internal.recipe.inventory.StoreAccess;
 import io.distsync.internal.recipe.queue.Contender;
 import io.distsync.internal.recipe.queue.QueueEntry;
 import io.distsync.lease.HoldStatus;
@@ -548,5 +549,28 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         granted(waiting);
         held(tryNow(new Node(nodes).semaphore(3)));
         assertThat(changed.disagreements()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("P10: an unused semaphore expires, unless a node of any release has resized it")
+    void onlyAResizedSemaphoreStays() {
+        Node resizer = new Node(nodes);
+        resizer.semaphores.semaphore("resized", 1).resize(2);
+        Node user = new Node(nodes);
+        Permit kept = acquire(resizer.semaphores.semaphore("held", 2));
+        List<String> names = List.of("once", "resized", "held");
+        names.forEach(name -> acquire(user.semaphores.semaphore(name, 2)).close());
+
+        user.semaphores.close();
+
+        StoreAccess store = new StoreAccess(resizer.service());
+        assertThat(names)
+                .filteredOn(name -> store.describe(user.prefix + name)
+                        .filter(topic -> topic.options().idleMillis() == Long.MAX_VALUE)
+                        .isPresent())
+                .containsExactly("resized", "held");
+        assertThat(kept.isValid()).isTrue();
+        assertThat(resizer.semaphores.semaphore("resized", 1).permits()).isEqualTo(2);
+        acquire(resizer.semaphores.semaphore("once", 1));
     }
 }

@@ -30,9 +30,13 @@ public final class EventLoops {
 
     /** Returns whether the thread belongs to Netty, to a non-blocking scheduler of Reactor, or delivers the store's replies. */
     public static boolean includes(Thread thread) {
-        return isNonBlocking(thread)
-                || (thread.getName().startsWith("distsync-")
-                        && LIBRARY_THREADS.matcher(thread.getName()).matches());
+        return isNonBlocking(thread) || isOwn(thread);
+    }
+
+    /** Returns whether the thread delivers the store's replies. */
+    public static boolean isOwn(Thread thread) {
+        return thread.getName().startsWith("distsync-")
+                && LIBRARY_THREADS.matcher(thread.getName()).matches();
     }
 
     /** Returns whether the calling thread is neither an event loop nor interrupted. */

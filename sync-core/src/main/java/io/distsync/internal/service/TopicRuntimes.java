@@ -3,6 +3,9 @@ package io.distsync.internal.service;
 import io.distsync.Topic;
 import io.distsync.TopicOwner;
 import io.distsync.internal.collection.NamedObjects;
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
@@ -17,16 +20,19 @@ public final class TopicRuntimes {
 
     private TopicRuntimes() {}
 
-    /** Creates the table. A topic with an initial value stays, because later uses of its name may omit that value. */
+    /** Creates the table. The topics with an initial value have their own pins for each type, because later uses of a name may omit that value. */
     public static NamedObjects<String, TopicRuntime<?>> create(Predicate<Topic<?>> hasInitial) {
         Semaphore ofApplication = NamedObjects.newPins();
         Semaphore ofRecipes = NamedObjects.newPins();
-        Semaphore unlimited = new Semaphore(Integer.MAX_VALUE);
+        Map<Type, Semaphore> ofTypes = new ConcurrentHashMap<>();
         return new NamedObjects<>(runtime -> {
-            Semaphore pins = TopicOwner.of(runtime.topic().name()).isPresent()
+            Topic<?> topic = runtime.topic();
+            Semaphore pins = TopicOwner.of(topic.name()).isPresent()
                     ? ofRecipes
-                    : hasInitial.test(runtime.topic()) ? unlimited : ofApplication;
-            return runtime.topic().options().idleMillis() == Long.MAX_VALUE ? pins : null;
+                    : hasInitial.test(topic)
+                            ? ofTypes.computeIfAbsent(topic.type(), type -> NamedObjects.newPins())
+                            : ofApplication;
+            return topic.options().idleMillis() == Long.MAX_VALUE ? pins : null;
         });
     }
 }

@@ -60,7 +60,7 @@ final class JdbcFailures {
                 switch (cause.problem()) {
                     case UNSUPPORTED_DATABASE -> USE_POSTGRESQL;
                     case AMBIGUOUS_SCHEMA ->
-                        "Set sync.jdbc.schema to the existing schema to use its store, or to another schema to keep a separate one.";
+                        "Set sync.jdbc.schema to the existing schema to use its store, or create another schema for a separate one, and set that.";
                     case MISSING_SCHEMA ->
                         "Run the script in a migration (with Liquibase, set splitStatements to false)."
                                 + " Alternatively, grant the database user CREATE on the schema and"

@@ -7,6 +7,11 @@ import io.distsync.job.JobRun;
 record JoinedJobs(JoinedStore store) implements JobTransactions {
 
     @Override
+    public boolean canJoin() {
+        return store.factory() != null;
+    }
+
+    @Override
     public void finishBeforeCommit(JobRun run) {
         Participation.Factory factory = store.factory();
         if (factory != null) {

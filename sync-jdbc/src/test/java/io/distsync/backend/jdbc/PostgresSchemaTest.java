@@ -157,6 +157,7 @@ class PostgresSchemaTest {
         for (String name : List.of("a\"; DROP TABLE orders; --", "It's $$ 100%s ? {fn x} \\", "a, public", "订单")) {
             assertThat(increment(builder().schema(name))).as(name).isOne();
             assertThat(increment(builder().schema(name))).as(name).isEqualTo(2);
+            server.execute(database, "DROP SCHEMA \"" + name.replace("\"", "\"\"") + "\" CASCADE");
         }
         assertThat(server.query(database, "SELECT count(*) FROM orders")).isEqualTo("0");
     }
@@ -201,6 +202,7 @@ class PostgresSchemaTest {
 
     @Test
     void schemasAndPrefixesAreSeparate() {
+        server.execute(database, "CREATE SCHEMA other");
         List<JdbcSyncBackend.Builder> stores = List.of(
                 builder(),
                 builder().prefix("a"),

@@ -94,6 +94,15 @@ class PostgresSettingsTest {
     }
 
     @Test
+    void nodeCreatesNoSchemaBesideAStore() {
+        connect(builder("postgres", ""));
+
+        assertRefused(builder("postgres", "").schema("shop"), Problem.AMBIGUOUS_SCHEMA, "CREATE SCHEMA \"shop\"");
+        server.execute(database, "CREATE SCHEMA shop");
+        connect(builder("postgres", "").schema("shop"));
+    }
+
+    @Test
     void storeThatTheUserCannotAccessDoesNotPreventAnother() {
         connect(builder("postgres", "").schema("shop"));
         server.execute(database, "CREATE USER " + user + "; CREATE SCHEMA AUTHORIZATION " + user);

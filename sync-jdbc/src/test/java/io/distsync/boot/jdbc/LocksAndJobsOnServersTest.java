@@ -11,10 +11,12 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.redis.RedisSyncBackend;
+import io.distsync.boot.EachShard;
 import io.distsync.boot.SyncJob;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.job.SyncJobsAutoConfiguration;
 import io.distsync.boot.autoconfigure.lock.SyncLockAutoConfiguration;
+import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.error.NotAppliedException;
 import io.distsync.job.SyncJobs;
 import io.distsync.job.UnknownJobException;
@@ -66,6 +68,8 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -379,6 +383,43 @@ class LocksAndJobsOnServersTest {
         });
 
         assertThat(free).containsExactly(false, true);
+    }
+
+    @EnableTransactionManagement
+    @ImportAutoConfiguration(SyncShardsAutoConfiguration.class)
+    static class Interest {
+
+        private final JdbcTemplate jdbc;
+
+        Interest(DataSource source) {
+            jdbc = new JdbcTemplate(source);
+        }
+
+        @SyncJob(name = "interest", cron = SyncJob.MANUAL)
+        @EachShard("accounts")
+        @Transactional
+        void book() {
+            jdbc.update("UPDATE account SET balance = balance + 1");
+        }
+    }
+
+    @Test
+    @DisplayName("J17: only a job that finishes its runs in a transaction waits for the former number of shards")
+    void numberOfShardsChangesWithinARun() {
+        String group = "sync.shards.groups.accounts.";
+        Node before = start(List.of(Jpa.class, Interest.class), group + "count=2", group + "max-shards=1");
+        before.bean(SyncJobs.class).trigger("interest");
+        eventually().until(() -> before.bean(SyncJobs.class).history("interest").size() == 1);
+        before.context().close();
+
+        SyncJobs jobs =
+                start(List.of(Jpa.class, Interest.class), group + "count=3").bean(SyncJobs.class);
+
+        eventually()
+                .until(() -> jobs.history("interest").size() == 4
+                        || jobs.status().get(0).problem() != null);
+        assertThat(PostgresServer.shared().query(database, "SELECT balance FROM account"))
+                .isEqualTo(usesRedis ? "4" : "1");
     }
 
     record Committed(Runnable reaction) {}

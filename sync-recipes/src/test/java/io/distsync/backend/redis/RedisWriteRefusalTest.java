@@ -2,6 +2,7 @@ package io.distsync.backend.redis;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.LeaseOptions;
 import io.distsync.MapReplica;
@@ -17,6 +18,7 @@ import io.distsync.cache.CacheMode;
 import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
+import io.distsync.error.NotAppliedException;
 import io.distsync.internal.backend.VersionEncoding;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisCluster;
@@ -236,6 +238,42 @@ class RedisWriteRefusalTest {
     }
 
     @Test
+    void fullServerIsAProblemAndItsWritesAreNotApplied() {
+        server.call("CONFIG", "SET", "maxmemory-policy", "noeviction");
+        SyncBackend backend = connect(builder());
+        SyncService service = closeLater(
+                SyncService.builder(backend).timeout(Duration.ofSeconds(2)).build());
+        Topic<String> topic = Topic.of("notes", String.class);
+        service.send(topic, "a");
+        server.call("CONFIG", "SET", "maxmemory", "1");
+
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(backend.info().details().get("problem")).contains("is full"));
+        assertThatThrownBy(() -> service.send(topic, "b"))
+                .isInstanceOf(NotAppliedException.class)
+                .hasMessageContainingAll("not applied", "OOM")
+                .hasMessageNotContainingAny("no outcome", "not sent");
+
+        server.call("CONFIG", "SET", "maxmemory", "0");
+        eventually().until(() -> !backend.info().details().containsKey("problem"));
+    }
+
+    @Test
+    void serverThatEvictsCachesIsNotFull() {
+        SyncBackend backend = connect(builder());
+        SyncMap<String> notes = map(backend, "notes");
+        server.call("CONFIG", "SET", "maxmemory", "8mb");
+
+        for (int i = 0; i < 300; i++) {
+            server.call("SET", "cached" + i, "x".repeat(50_000), "EX", "3600");
+            notes.put("key", "" + i);
+            assertThat(backend.info().details()).doesNotContainKey("problem");
+        }
+        assertThat(info(server, "stats")).doesNotContain("evicted_keys:0");
+    }
+
+    @Test
     void releasedPermissionsSuffice() {
         Machine.assume(!info(server, "server").contains("redis_version:6."), "Redis is older than 7.0");
         String user = "ACL SETUSER shop on nopass " + RedisAclTest.RELEASED_PERMISSIONS
@@ -272,7 +310,7 @@ class RedisWriteRefusalTest {
         eventually().until(() -> sessions.changes().size() == 2);
         assertThat(sessions.wasLost()).isFalse();
         assertThat(List.of(reader.mode(), writer.mode())).containsOnly(CacheMode.NORMAL);
-        assertThat(backend.info().details()).doesNotContainKey("problem");
+        assertThat(backend.info().details().getOrDefault("problem", "")).doesNotContain("refuses writes");
         assertThat(warnings.all()).allMatch(line -> line.startsWith("Caches share Redis"));
     }
 

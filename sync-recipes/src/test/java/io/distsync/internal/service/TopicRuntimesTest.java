@@ -20,6 +20,7 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -145,5 +146,19 @@ class TopicRuntimesTest {
                             .value())
                     .isEqualTo(101);
         }
+    }
+
+    @Test
+    void derivedTopicsAreBoundedAndADeclaredOneKeepsItsInitialValue() {
+        Topic<Long> room = Topic.of("room", Long.class).withInitial(() -> 100L);
+        IntStream.range(0, 5_000).forEach(i -> service.fetchLatest(room.withName("room:" + i)));
+        assertThat(service.fetchLatest(room)).isEmpty();
+
+        awaitAtMostTopics(2_000);
+
+        assertThat(service.optimisticUpdate(Topic.of("room", Long.class), n -> n + 1)
+                        .value())
+                .isEqualTo(101);
+        Reference.reachabilityFence(room);
     }
 }

@@ -197,8 +197,10 @@ public record SyncProperties(
      *
      * @param mapperSettings Whether the stored values come from release 0.1.0, which omitted values by the default inclusion of the
      *     application's JsonMapper. A missing object is then read as null, instead of the initial value.
+     * @param clientsChecked Whether the HTTP clients of an application with another JSON library have been checked. Clients with default
+     *     converters use Jackson 3, on which distsync depends.
      */
-    public record Json(boolean mapperSettings) {}
+    public record Json(boolean mapperSettings, boolean clientsChecked) {}
 
     /**
      * Properties of the threads that wait for the store.

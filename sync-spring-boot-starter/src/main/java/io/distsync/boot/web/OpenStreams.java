@@ -86,7 +86,8 @@ final class OpenStreams extends AbstractLifecycle implements AutoCloseable {
     static IllegalStateException heldBack(List<Class<?>> wrappers) {
         return new IllegalStateException(
                 "A filter holds back the events of a SyncStream. Exclude the stream from the filters that wrap the response in "
-                        + wrappers);
+                        + wrappers
+                        + ". In a OncePerRequestFilter, let shouldNotFilter return true for the path of the stream");
     }
 
     int size() {

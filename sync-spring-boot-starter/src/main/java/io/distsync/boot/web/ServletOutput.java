@@ -10,8 +10,8 @@ import java.util.List;
 import org.springframework.web.util.ContentCachingResponseWrapper;
 
 /**
- * The way of the events through the response wrappers of the filters. It skips a {@link ContentCachingResponseWrapper}. It never skips
- * an unknown wrapper, because that may mask or encrypt the body.
+ * The way of the events through the response wrappers of the filters. It skips
+ * no wrapper, because that may mask or encrypt the body.
  *
  * @param events the stream that takes the events
  * @param container the stream of the container, which knows whether a write would block
@@ -20,28 +20,24 @@ import org.springframework.web.util.ContentCachingResponseWrapper;
 record ServletOutput(ServletOutputStream events, ServletOutputStream container, boolean isFiltered) {
 
     /**
-     * Commits the response if a caching or an unknown wrapper takes the body.
+     * Commits the response if an unknown wrapper takes the body.
      *
      * @throws IllegalStateException if a wrapper holds the body back
      */
     static ServletOutput of(ServletResponse response) throws IOException {
         List<Class<?>> unknown = new ArrayList<>();
-        ServletResponse target = response;
         ServletResponse layer = response;
         while (layer instanceof ServletResponseWrapper wrapper) {
             layer = wrapper.getResponse();
             Class<?> stream = wrapper.getOutputStream().getClass();
-            if (stream.getName().startsWith(ContentCachingResponseWrapper.class.getName()) && unknown.isEmpty()) {
-                // The wrappers of Spring Security and Spring Session add their headers at a flush.
-                target.getOutputStream().flush();
-                target = layer;
-            } else if (!stream.getName().startsWith("org.springframework.")
-                    && stream != layer.getOutputStream().getClass()) {
+            boolean mayHoldBack = !stream.getName().startsWith("org.springframework.")
+                    || stream.getName().startsWith(ContentCachingResponseWrapper.class.getName());
+            if (mayHoldBack && stream != layer.getOutputStream().getClass()) {
                 unknown.add(wrapper.getClass());
             }
         }
-        ServletOutputStream events = target.getOutputStream();
-        if (target != response || !unknown.isEmpty()) {
+        ServletOutputStream events = response.getOutputStream();
+        if (!unknown.isEmpty()) {
             events.write(new byte[] {'\n'});
             events.flush();
             if (!layer.isCommitted()) {

@@ -6,6 +6,8 @@ import io.distsync.internal.concurrent.Randomness;
 import io.distsync.internal.read.ViewReader;
 import io.distsync.version.Version;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,6 +24,9 @@ final class StreamProtocol {
      * Invariant. After each message, the browser has exactly the visible entries at the position of its id. An id is empty if this
      * node could not decode a value, because another node would take that value for delivered.
      *
+     * Resuming. The log names the keys that have changed since the id, and the contents supply their values. The values in the log
+     * are never sent, because the id may be older than the browser's right to read them.
+     *
      * Resuming under a filter. The log has no old values, so a node cannot derive which keys the browser has. It guesses them: an
      * entry that has not changed since the id was as visible as it is now, and any other as visible as after its next change. The
      * id carries a fingerprint of the true keys. If the guess differs, the browser receives new contents.
@@ -36,12 +41,12 @@ final class StreamProtocol {
     private enum Phase {
         /** Waits for the view. */
         STARTING,
-        /** Guesses the browser's keys among the entries that have not changed since its id. */
+        /** Finds the keys that have changed between the browser's id and the view's position. */
+        READING_LOG,
+        /** Guesses the browser's keys among the other entries. */
         GUESSING_UNCHANGED,
-        /** Guesses the browser's keys among the entries that the log shows as changed. */
-        GUESSING_CHANGED,
-        /** Sends the commits from the browser's id to the view's position. */
-        REPLAYING,
+        /** Sends the present state of the changed keys. */
+        RESUMING,
         CONTENTS,
         LIVE,
         /** Has failed or expired. */
@@ -55,6 +60,12 @@ final class StreamProtocol {
     private final EventWriter out;
     private final Consumer<Throwable> onFailure;
     private final StreamLag lag;
+
+    /** The keys that have changed since the browser's id, in the order of their first change. */
+    private final Map<String, Missed> missed = new LinkedHashMap<>(0);
+
+    /** @param existed whether the entry existed at the browser's id */
+    private record Missed(boolean existed, Version last) {}
 
     private Phase phase = Phase.STARTING;
 
@@ -158,7 +169,8 @@ final class StreamProtocol {
         return switch (phase) {
             case STARTING -> start();
             case GUESSING_UNCHANGED -> guessUnchanged();
-            case GUESSING_CHANGED, REPLAYING -> continueReplay(Objects.requireNonNull(replay));
+            case READING_LOG -> readLog(Objects.requireNonNull(replay));
+            case RESUMING -> continueResume();
             case CONTENTS -> continueContents();
             case LIVE, ENDED -> continueLive();
         };
@@ -209,7 +221,8 @@ final class StreamProtocol {
         visibility.clear();
         EventId id = resumed;
         if (id != null && id.position().revision() <= head.revision()) {
-            phase = Phase.GUESSING_UNCHANGED;
+            replay = reader.replay(id.position(), head);
+            phase = Phase.READING_LOG;
         } else if (id != null && reader.feedState() != FeedState.CURRENT && !reader.lacksValues()) {
             return false; // A node without its store would take the page back in time.
         } else {
@@ -221,43 +234,46 @@ final class StreamProtocol {
         return true;
     }
 
-    private boolean guessUnchanged() {
-        if (!isFiltered) {
-            finishGuess();
-        } else if (!accept(reader.scan())) {
-            if (restartAfterGap()) {
-                return true;
-            }
-            replay = reader.replay(resumed().position(), start);
-            phase = Phase.GUESSING_CHANGED;
-        }
-        return true;
-    }
-
-    private void finishGuess() {
-        if (visibility.fingerprint() == resumed().fingerprint()) {
-            reader.skipContents();
-            replay = reader.replay(resumed().position(), start);
-            phase = Phase.REPLAYING;
-        } else {
-            restart();
-        }
-    }
-
-    private boolean continueReplay(ViewReader<?>.Replay running) {
+    private boolean readLog(ViewReader<?>.Replay running) {
         if (accept(running.poll())) {
             return true;
         }
         if (running.hasFailed()) {
             restart();
-        } else if (!running.isComplete()) {
-            return false;
-        } else if (phase == Phase.GUESSING_CHANGED) {
-            finishGuess();
-        } else {
+        } else if (running.isComplete()) {
             replay = null;
+            phase = Phase.GUESSING_UNCHANGED;
+        }
+        return phase != Phase.READING_LOG;
+    }
+
+    private boolean guessUnchanged() {
+        if (!(isFiltered && (accept(reader.scanAndKeepContents()) || restartAfterGap()))) {
+            phase = Phase.RESUMING;
+            if (visibility.fingerprint() != resumed().fingerprint()) {
+                restart();
+            }
+        }
+        return true;
+    }
+
+    private boolean continueResume() {
+        if (missed.isEmpty()) {
+            reader.skipContents();
             position = start;
             phase = Phase.LIVE;
+            if (out.isInMessage()) {
+                endMessage();
+            }
+            return true;
+        }
+        String key = missed.keySet().iterator().next();
+        Missed changes = missed.remove(key);
+        MapChange<?> present = reader.entry(key);
+        if (present != null) {
+            send(present);
+        } else if (!restartAfterGap() && changes.existed() && visibility.hide(key)) {
+            writeRemoval(key, changes.last());
         }
         return true;
     }
@@ -284,6 +300,7 @@ final class StreamProtocol {
         out.discard();
         resumed = null;
         replay = null;
+        missed.clear();
         phase = Phase.STARTING;
     }
 
@@ -293,7 +310,7 @@ final class StreamProtocol {
     }
 
     private void continueBatch(ViewReader.Batch<?> current) {
-        boolean isGuessing = phase == Phase.GUESSING_UNCHANGED || phase == Phase.GUESSING_CHANGED;
+        boolean isGuessing = phase == Phase.READING_LOG || phase == Phase.GUESSING_UNCHANGED;
         if (!current.changes().hasNext()) {
             batch = null;
             position = current.end();
@@ -310,7 +327,12 @@ final class StreamProtocol {
 
     private void guess(MapChange<?> change) {
         Version before = phase == Phase.GUESSING_UNCHANGED ? change.versioned().version() : change.previous();
-        if (!before.isAbsent() && !before.isNewerThan(resumed().position()) && visibility.valueOf(change) != null) {
+        boolean existed = !before.isAbsent() && !before.isNewerThan(resumed().position());
+        if (phase == Phase.READING_LOG) {
+            Missed latest = new Missed(existed, change.versioned().version());
+            missed.merge(change.key(), latest, (first, next) -> new Missed(first.existed(), next.last()));
+        }
+        if (isFiltered && existed && visibility.valueOf(change) != null) {
             visibility.show(change.key());
         }
     }

@@ -38,7 +38,7 @@ class SyncPropertiesTest {
                         new SyncProperties.Election(Duration.ofSeconds(15)),
                         new SyncProperties.Registry(Duration.ofSeconds(15)),
                         new SyncProperties.Listener(null),
-                        new SyncProperties.Json(false),
+                        new SyncProperties.Json(false, false),
                         new SyncProperties.Threads(true),
                         new SyncProperties.Health(Duration.ofSeconds(10)),
                         new SyncProperties.Metrics(100),

@@ -78,8 +78,8 @@ class StreamFiltersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"cache, $5", "cache-cache, $5", "mask, *5", "mask-cache, *5", "etag-mask, *5"})
-    @DisplayName("F68: events pass a caching filter, and a closed stream is released")
+    @CsvSource({"etag, $5", "mask, *5", "etag-mask, *5", "mask-etag, *5", "skipping, $5"})
+    @DisplayName("F68: events pass a filter that streams, and a closed stream is released")
     void eventsPassTheFilters(String filters, String value) throws IOException {
         try (Visitor visitor = new Visitor(context)) {
             Followed notes = visitor.follow("/notes", "Filters", filters);
@@ -93,13 +93,27 @@ class StreamFiltersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"buffer", "buffer-cache", "mask-buffer", "cache-mask"})
+    @ValueSource(
+            strings = {
+                "buffer",
+                "buffer-cache",
+                "mask-buffer",
+                "cache-mask",
+                "cache",
+                "cache-cache",
+                "mask-cache",
+                "etag-cache"
+            })
     @DisplayName("F68: a filter that holds the events back fails the request")
     void bufferingFilterFailsTheRequest(String filters, CapturedOutput output) {
         assertThat(new Visitor(context).get("/notes", "Filters", filters).statusCode())
                 .isEqualTo(500);
 
-        assertThat(output.getAll()).contains("holds back the events", Redirected.class.getName());
+        assertThat(output.getAll())
+                .contains(
+                        "holds back the events",
+                        "shouldNotFilter",
+                        (filters.contains("cache") ? ContentCachingResponseWrapper.class : Redirected.class).getName());
         assertThat(openStreams(context)).isZero();
     }
 
@@ -178,6 +192,20 @@ class StreamFiltersTest {
         private static Filter filter(String name) {
             return switch (name) {
                 case "etag" -> new ShallowEtagHeaderFilter();
+                case "skipping" ->
+                    new OncePerRequestFilter() {
+                        @Override
+                        protected boolean shouldNotFilter(HttpServletRequest request) {
+                            return request.getRequestURI().equals("/notes");
+                        }
+
+                        @Override
+                        protected void doFilterInternal(
+                                HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+                                throws ServletException, IOException {
+                            filter("cache").doFilter(request, response, chain);
+                        }
+                    };
                 case "mask" -> (request, response, chain) -> chain.doFilter(request, new Redirected(response, null));
                 case "buffer" ->
                     (request, response, chain) ->

@@ -242,7 +242,11 @@ class StreamModelTest {
             } else if (shownCommit > 0) {
                 Map<String, String> before = history.get(shownCommit);
                 assertThat(commit).isGreaterThan(shownCommit);
-                assertThat(history.subList(shownCommit, commit)).as("no gap").containsOnly(before);
+                if (!justResumed) { // A resume goes straight to the present values.
+                    assertThat(history.subList(shownCommit, commit))
+                            .as("no gap")
+                            .containsOnly(before);
+                }
                 for (JsonNode change : message.path("changes")) {
                     if (!change.get("present").asBoolean()) {
                         assertThat(before)

@@ -22,6 +22,7 @@ import io.distsync.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -88,6 +89,7 @@ class StreamProtocolTest {
         connect(SyncStream.of(one.service.sync(topic)).map(String::length));
         one.service.send(topic, "a");
         one.service.map(topic).put("entry", "unrelated");
+        connect(SyncStream.of(other.service.sync(topic)).map(String::length));
         one.service.delete(topic);
         connect(SyncStream.of(other.service.sync(topic)).map(String::length));
 
@@ -114,8 +116,26 @@ class StreamProtocolTest {
         otherMap.replica();
         connect(SyncStream.of(otherMap));
 
-        assertThat(tab.messages()).containsExactly("reset a=1", "a=2", "b=3 -a");
+        assertThat(tab.messages()).containsExactly("reset a=1", "-a b=3");
         assertThat(other.follows).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("F46: a resume sends no earlier value, and nothing of an entry that has come and gone")
+    void resumeSendsOnlyPresentValues(boolean isFiltered) {
+        UnaryOperator<SyncStream<String>> rule = all -> isFiltered ? all.filter(StreamProtocolTest::isPublic) : all;
+        map.put("same", "0");
+        map.put("a", "1");
+        connect(rule.apply(SyncStream.of(map)));
+        map.put("a", "replaced");
+        map.put("secret", "deleted");
+        map.remove("secret");
+        map.put("a", "2");
+        connect(rule.apply(SyncStream.of(otherMap)));
+
+        assertThat(tab.messages()).containsExactly("reset a=1 same=0", "a=2");
+        assertThat(tab.text()).doesNotContain("replaced", "secret", "deleted");
     }
 
     @Test

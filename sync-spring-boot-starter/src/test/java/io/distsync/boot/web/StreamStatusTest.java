@@ -111,13 +111,14 @@ class StreamStatusTest {
     }
 
     @Test
-    void longResumeReplacesTheStatusOfTheFormerConnection() {
+    void resumeIsCurrentOnlyAfterItsMessage() {
         write(1);
         connect();
         write(5);
         connect();
 
-        assertThat(tab.statuses()).containsExactly("CURRENT", "RESYNCING", "CURRENT");
+        assertThat(tab.text()).containsSubsequence("CURRENT", "5xxx", "CURRENT");
+        assertThat(tab.statuses()).containsExactly("CURRENT", "CURRENT");
     }
 
     /** Some libraries call {@code onmessage} at each empty line, whatever the type of the event. */

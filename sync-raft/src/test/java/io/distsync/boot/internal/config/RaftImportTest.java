@@ -18,13 +18,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.servlet.TomcatServletWebServerAutoConfiguration;
@@ -58,8 +62,7 @@ class RaftImportTest extends ConfigApplications {
                                 app.status().latest().equals(writer.status().latest())));
         stopApplications();
 
-        // The first member completes its startup without a majority.
-        List<App> after = NAMES.stream().map(this::startMember).toList();
+        List<App> after = startNewCluster();
 
         assertThat(after).extracting(app -> app.bean(Pool.class)).containsOnly(new Pool(20, "main", List.of()));
         after.get(1).set("pool.max-connections=30");
@@ -137,20 +140,65 @@ class RaftImportTest extends ConfigApplications {
                 "--sync.raft.directory=" + directory.resolve("a"));
     }
 
-    /** The first member waits for a majority in vain. */
+    static class Reader {
+        @Value("${pool.max-connections:10}")
+        int connections;
+    }
+
+    @Test
+    @DisplayName("G10: a member that has missed a change starts with the value of the cluster")
+    void memberThatWasDownStartsWithTheChange() {
+        List<App> members = startNewCluster();
+        members.get(0).set("pool.max-connections=20");
+        eventually().until(() -> members.get(2).pool().maxConnections() == 20);
+        members.get(2).context().close();
+        members.get(0).set("pool.max-connections=30");
+
+        assertThat(startMember("c").bean(Reader.class).connections).isEqualTo(30);
+    }
+
+    @Test
+    @DisplayName("G10: a member with a new disk waits for a majority")
+    void memberWithoutDocumentsWaitsForAMajority() {
+        startNewCluster().get(0).set("pool.max-connections=20");
+        stopApplications();
+
+        CompletableFuture<App> empty = startAsync("a", "sync.config.import-timeout=100ms", "test.disk=new");
+        assertThat(empty).failsWithin(Duration.ofSeconds(5)).withThrowableOfType(TimeoutException.class);
+        List.of(startAsync("b"), startAsync("c")).forEach(CompletableFuture::join);
+
+        assertThat(empty.join().bean(Reader.class).connections).isEqualTo(20);
+    }
+
+    @Test
+    void onlyAnOptionalImportStartsWithoutAMajority() {
+        String[] impatient = {"sync.config.import-timeout=100ms", "sync.lifecycle.load-wait=0s"};
+
+        assertThatThrownBy(() -> startMember("a", impatient))
+                .hasStackTraceContaining("Could not import the configuration");
+        assertThat(startMember("a", "sync.config.import-timeout=100ms", "test.import=optional:sync:")
+                        .bean(Reader.class)
+                        .connections)
+                .isEqualTo(10);
+    }
+
     private List<App> startNewCluster() {
-        return NAMES.stream()
-                .map(name -> startMember(name, "sync.config.import-timeout=100ms"))
+        return NAMES.stream().map(this::startAsync).toList().stream()
+                .map(CompletableFuture::join)
                 .toList();
+    }
+
+    private CompletableFuture<App> startAsync(String name, String... properties) {
+        return CompletableFuture.supplyAsync(() -> startMember(name, properties), task -> new Thread(task).start());
     }
 
     private App startMember(String name, String... properties) {
         return start(
-                application(WithRaft.class).properties(properties),
-                "--spring.config.import=sync:",
+                application(WithRaft.class, Reader.class).properties(properties),
+                "--spring.config.import=${test.import:sync:}",
                 "--sync.mode=raft",
                 "--sync.raft.members=" + members,
                 "--sync.raft.name=" + name,
-                "--sync.raft.directory=" + directory.resolve(name));
+                "--sync.raft.directory=" + directory.resolve(name) + "${test.disk:}");
     }
 }

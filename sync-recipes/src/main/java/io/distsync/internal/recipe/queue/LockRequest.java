@@ -167,7 +167,7 @@ public final class LockRequest {
     }
 
     /** Returns a future that completes when the request has nothing more to send to the store. */
-    CompletableFuture<Void> finished() {
+    public CompletableFuture<Void> finished() {
         return finished;
     }
 

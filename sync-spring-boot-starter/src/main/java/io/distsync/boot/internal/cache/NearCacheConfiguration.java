@@ -11,12 +11,14 @@ import io.distsync.time.TimeSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -25,6 +27,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.task.support.CompositeTaskDecorator;
+import org.springframework.core.task.support.ContextPropagatingTaskDecorator;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Configures {@link SyncCaches}, which opens no thread or connection before its first cache. */
@@ -42,6 +45,15 @@ public class NearCacheConfiguration {
                 redis.url(), redis.connectionFactory(), redis.sharded(), redis.allowUndetectedFailovers(), beans);
     }
 
+    /** Hides the decorator from the executors of the application. */
+    record Propagation(TaskDecorator decorator) {}
+
+    @Bean
+    @ConditionalOnClass(name = "io.micrometer.context.ContextSnapshot")
+    Propagation syncCachePropagation() {
+        return new Propagation(new ContextPropagatingTaskDecorator());
+    }
+
     @Bean
     @ConditionalOnMissingBean
     SyncCaches syncCaches(
@@ -49,13 +61,19 @@ public class NearCacheConfiguration {
             SyncProperties properties,
             TimeSource time,
             Optional<SeparateCacheStore> separate,
+            Optional<Propagation> propagation,
             ListableBeanFactory beans) {
         SyncCaches.Builder builder = SyncCaches.builder(active.service()).time(time);
         separate.flatMap(store -> store.open(properties, time)).ifPresent(builder::store);
-        if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, TaskDecorator.class, true, false).length > 0) {
+        if (propagation.isPresent()
+                || BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, TaskDecorator.class, true, false).length
+                        > 0) {
             // A decorator may depend on a bean that uses a cache.
-            SingletonSupplier<TaskDecorator> decorators = SingletonSupplier.of(() -> new CompositeTaskDecorator(
-                    beans.getBeanProvider(TaskDecorator.class).orderedStream().toList()));
+            SingletonSupplier<TaskDecorator> decorators =
+                    SingletonSupplier.of(() -> new CompositeTaskDecorator(Stream.concat(
+                                    beans.getBeanProvider(TaskDecorator.class).orderedStream(),
+                                    propagation.map(Propagation::decorator).stream())
+                            .toList()));
             builder.loaderDecorator(task -> decorators.obtain().decorate(task));
         }
         return builder.build();

@@ -178,19 +178,26 @@ public final class DeclaredJobs {
     private JobTask taskOf(JobMethod method, JobAttributes attributes, Supplier<Optional<TaskScheduler>> scheduler) {
         boolean testClock = beans.getBeanNamesForType(TestClockCustomizer.class).length > 0;
         FormerLock lock = FormerLock.of(method, attributes, beans, testClock).orElse(null);
-        if (beans.getBeanNamesForType(JobTransactions.class).length > 0 && method.isTransactional()) {
+        if (finishesInTransaction(method)) {
             RollbackRules.warnOfExemptions(method);
         }
         boolean keepAlive = beans.getBean(SyncLifecycleProperties.class).keepAlive();
         return new MethodTask(method, beans, jobs, scheduler, keepAlive, lock, testClock, new LogLimiter());
     }
 
+    private boolean finishesInTransaction(JobMethod method) {
+        return method.isTransactional()
+                && beans.getBeanProvider(JobTransactions.class).stream().anyMatch(JobTransactions::canJoin);
+    }
+
     private void schedule(Plan plan, @Nullable ShardGroup group, JobTask task) {
+        JobOptions options =
+                finishesInTransaction(plan.job().method()) ? plan.options().transactional() : plan.options();
         try {
             if (group == null) {
-                jobs.schedule(plan.job().name(), plan.schedule(), plan.options(), task);
+                jobs.schedule(plan.job().name(), plan.schedule(), options, task);
             } else {
-                jobs.scheduleForEachShard(plan.job().name(), group, plan.schedule(), plan.options(), task);
+                jobs.scheduleForEachShard(plan.job().name(), group, plan.schedule(), options, task);
             }
         } catch (IllegalArgumentException e) {
             throw plan.job()

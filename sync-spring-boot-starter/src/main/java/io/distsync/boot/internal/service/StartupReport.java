@@ -3,6 +3,7 @@ package io.distsync.boot.internal.service;
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.ActiveService;
 import io.distsync.boot.autoconfigure.SyncModeProvider;
+import io.distsync.boot.autoconfigure.SyncProperties;
 import io.distsync.boot.internal.StoreOrigin;
 import io.distsync.internal.log.LogEvent;
 import java.util.List;
@@ -41,7 +42,9 @@ public final class StartupReport implements SmartInitializingSingleton {
         }
         String caveat = lacksMode ? ". No other instance shares this state, because sync.mode is not set" : "";
         LogEvent.STORE_SELECTED.on(log).log("Using {}", describe(origin, mode) + caveat);
-        JsonLibraryCheck.run(context.getClassLoader());
+        if (!context.getBean(SyncProperties.class).json().clientsChecked()) {
+            JsonLibraryCheck.run(context.getClassLoader());
+        }
         ignored.forEach((reason, names) -> reportIgnored(String.join(", ", names), reason));
     }
 

@@ -9,6 +9,7 @@ import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
 import io.distsync.cache.CacheLookup;
 import io.distsync.testsupport.tier.SlowTest;
+import io.micrometer.context.ContextRegistry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -49,7 +51,7 @@ class LoaderContextTest {
                     "sync.cache.caches.refreshed.jitter=0");
 
     @EnableCaching
-    static class Tenants {
+    public static class Tenants {
 
         private final CompletableFuture<String> invoked = new CompletableFuture<>();
 
@@ -160,8 +162,24 @@ class LoaderContextTest {
     }
 
     @Test
+    void contextPropagationNeedsNoDecorator() {
+        ContextRegistry.getInstance().registerThreadLocalAccessor("tenant", TENANT);
+        try {
+            plain.run(context -> {
+                Tenants tenants = context.getBean(Tenants.class);
+
+                assertThat(delayed(context, 1, () -> tenants.mono(1).toFuture()))
+                        .isEqualTo("acme");
+                assertThat(tenants.timed(1)).isEqualTo("acme");
+            });
+        } finally {
+            ContextRegistry.getInstance().removeThreadLocalAccessor("tenant");
+        }
+    }
+
+    @Test
     void changeOfThreadWithoutADecoratorIsReportedOnce(CapturedOutput output) {
-        plain.run(context -> {
+        plain.withClassLoader(new FilteredClassLoader("io.micrometer.context")).run(context -> {
             Tenants tenants = context.getBean(Tenants.class);
             assertThat(tenants.direct(0)).isEqualTo("acme");
             assertThat(output).doesNotContain("thread-local");

@@ -15,9 +15,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
@@ -35,7 +35,7 @@ abstract class ConfigApplications {
     @TempDir
     Path directory;
 
-    private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
+    private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
 
     @ConfigurationProperties("pool")
     record Pool(

@@ -187,7 +187,9 @@ class RuntimeHintsTest {
                         "DeclaredTypes org.springframework.util.ClassUtils.resolveClassName",
                         // The console registers its files.
                         "PageFiles java.lang.Class.getResourceAsStream",
-                        // Checks for Spring Security and for the Raft module.
+                        // Checks for Spring JDBC, Spring Security and the Raft module.
+                        "ResourcelessTransactions java.lang.Class.getClassLoader",
+                        "ResourcelessTransactions org.springframework.util.ClassUtils.isPresent",
                         "ArgumentCheck org.springframework.util.ClassUtils.isPresent",
                         "ConsoleHeaders java.lang.Class.getClassLoader",
                         "ConsoleHeaders org.springframework.util.ClassUtils.isPresent",

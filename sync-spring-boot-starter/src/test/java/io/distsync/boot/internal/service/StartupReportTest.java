@@ -123,15 +123,24 @@ class StartupReportTest {
         "org.springframework.boot.jackson org.springframework.http,",
         "com.google.gson,"
     })
-    void displacedJsonLibraryWarns(String hidden, @Nullable String displaced, CapturedOutput output) {
-        runner.withClassLoader(new FilteredClassLoader(hidden.split(" ")))
-                .run(context -> assertThat(context).hasNotFailed());
+    void displacedJsonLibraryFailsTheStartUntilTheClientsAreChecked(String hidden, @Nullable String displaced) {
+        var application = runner.withClassLoader(new FilteredClassLoader(hidden.split(" ")));
 
-        if (displaced == null) {
-            assertThat(output).doesNotContain("Jackson 3");
-        } else {
-            assertThat(output.getAll()).containsOnlyOnce("Jackson 3 instead of " + displaced);
-        }
+        application.run(context -> {
+            if (displaced == null) {
+                assertThat(context).hasNotFailed();
+            } else {
+                assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("Jackson 3 instead of " + displaced)
+                        .isInstanceOfSatisfying(
+                                SyncConfigurationException.class,
+                                failure -> assertThat(failure.action()).contains("sync.json.clients-checked=true"));
+            }
+        });
+        application
+                .withPropertyValues("sync.json.clients-checked=true")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

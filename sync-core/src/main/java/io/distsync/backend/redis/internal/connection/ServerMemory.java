@@ -31,6 +31,11 @@ public record ServerMemory(long max, long used, long machine, boolean evicts) {
         }
     }
 
+    /** Returns whether the server refuses each write that needs memory. */
+    boolean isFull() {
+        return !evicts && max > 0 && used >= max;
+    }
+
     /** Returns the most that the server can hold, or 0 if that is unknown. */
     public long capacity() {
         return max > 0 ? max : machine;

@@ -189,12 +189,17 @@ public final class PostgresSchema {
                     JdbcSetupException.Problem.MISSING_SCHEMA,
                     "the search path of the database user contains no schema that exists and that the user may use");
         }
-        String others = settings.schema() == null ? queryText(connection, USABLE_STORES, schema) : null;
+        boolean isChosen = settings.schema() != null && exists(connection, schema);
+        String others = isChosen ? null : queryText(connection, USABLE_STORES, schema);
         if (others != null) { // a second store would grant the same locks again
             throw new JdbcSetupException(
                     JdbcSetupException.Problem.AMBIGUOUS_SCHEMA,
-                    "the search path of the database user has no distsync tables, but they exist in schema " + others
-                            + "; set the schema explicitly");
+                    settings.schema() == null
+                            ? "the search path of the database user has no distsync tables, but they exist in schema "
+                                    + others + "; set the schema explicitly"
+                            : "schema " + quote(schema) + " does not exist, but a distsync store exists in schema "
+                                    + others + "; set that schema to keep its data, or run CREATE SCHEMA "
+                                    + quote(schema) + " for a separate, empty store");
         }
         String taken = queryText(connection, CLASHES, schema);
         if (taken != null) {
@@ -226,6 +231,11 @@ public final class PostgresSchema {
             }
             throw e;
         }
+    }
+
+    private static boolean exists(Connection connection, String schema) throws SQLException {
+        return queryText(connection, "SELECT nspname FROM pg_catalog.pg_namespace WHERE nspname = ?::text", schema)
+                != null;
     }
 
     private static void migrate(Connection connection, boolean pooled, String schema, int layout) throws SQLException {
@@ -261,8 +271,7 @@ public final class PostgresSchema {
                             + "; SET LOCAL search_path = " + quote(schema));
             statement.execute(
                     PostgresPooler.mark(connection, pooled, "SELECT pg_advisory_xact_lock(" + CREATION_LOCK + ")"));
-            if (queryText(connection, "SELECT nspname FROM pg_catalog.pg_namespace WHERE nspname = ?::text", schema)
-                    == null) {
+            if (!exists(connection, schema)) {
                 statement.execute("CREATE SCHEMA " + quote(schema));
             }
             boolean needed = queryText(connection, FIND, schema) == null

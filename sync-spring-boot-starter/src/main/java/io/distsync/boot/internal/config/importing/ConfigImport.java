@@ -12,6 +12,7 @@ import io.distsync.boot.internal.config.document.LogLevels;
 import io.distsync.boot.internal.config.document.Preview;
 import io.distsync.boot.internal.config.validation.EarlyChecks;
 import io.distsync.boot.internal.config.validation.PropertiesBinder;
+import io.distsync.boot.internal.load.StartupPatience;
 import io.distsync.boot.internal.restore.StartupRestore;
 import io.distsync.codec.Codec;
 import io.distsync.config.ConfigSnapshot;
@@ -22,8 +23,10 @@ import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.SyncException;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
+import io.distsync.time.TimeSource;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -205,7 +208,7 @@ public final class ConfigImport {
 
     /**
      * Creates the bean through which {@link #catchUp} must read: the application's own service or backend, a backend whose
-     * connection comes from a bean, a node whose offline copy has no documents, or a store that may first be restored.
+     * connection comes from a bean, a node whose offline copy may be outdated, or a store that may first be restored.
      *
      * @return the bean, or {@code null} if {@link #load} has read the application's store
      */
@@ -214,16 +217,12 @@ public final class ConfigImport {
         if (StoreOrigin.of(beans) == StoreOrigin.SERVICE_BEAN) {
             return beans.getBean(SyncService.class);
         }
-        boolean isEmptyMember = startup.readsOffline() && !isStored(sources.installed());
-        return isEmptyMember || loadFailure != null || restore.isPresent() || !startup.readsStoreOf(beans)
+        return startup.readsOffline() || loadFailure != null || restore.isPresent() || !startup.readsStoreOf(beans)
                 ? beans.getBean(SyncBackend.class)
                 : null;
     }
 
-    /**
-     * Replaces the loaded documents with those of the {@link #storeBean}. If the application's nodes form the store, an
-     * outage does not fail even a mandatory import, because the nodes of a new cluster may start one after another.
-     */
+    /** Replaces the loaded documents with those of the {@link #storeBean}. */
     void catchUp(ConfigurableListableBeanFactory beans, PropertiesBinder binder) {
         Object store = storeBean(beans);
         Set<String> lookups = earlyReads.stop();
@@ -234,23 +233,39 @@ public final class ConfigImport {
         List<String> ignored = new ArrayList<>(sources.ignoredKeys(early));
         Function<SyncConfig, ConfigSnapshot> query = config -> choice.newest(config, problemsOf(binder));
         try {
-            startWith(reader.fromBean(store, query));
+            startWith(readPatiently(beans, store, query));
             caughtUp = true;
             unreachable = false;
             skipReason = null;
         } catch (SyncException e) {
-            if (startup.readsOffline() && isOutage(e)) {
-                skipReason = String.valueOf(e.getMessage());
-            } else {
-                skipIfOptional(e);
-                if (!startup.readsOffline()) {
-                    startWith(cached());
-                }
+            skipIfOptional(e);
+            if (!startup.readsOffline()) {
+                startWith(cached());
             }
         }
         ignored.addAll(sources.ignoredKeys(sources.installed()));
         reportMissed(
                 EarlyReads.missed(lookups, early.values(), sources.installed().values(), ignored));
+    }
+
+    /** If the application's nodes form the store, a mandatory import waits for a majority as a constructor does. */
+    private ConfigSnapshot readPatiently(
+            ConfigurableListableBeanFactory beans, Object store, Function<SyncConfig, ConfigSnapshot> query) {
+        StartupPatience patience = startup.readsOffline() && !optional
+                ? beans.getBeanProvider(StartupPatience.class).getIfAvailable()
+                : null;
+        SyncBackend backend = store instanceof SyncService service ? service.backend() : (SyncBackend) store;
+        long startNanos = TimeSource.system().nanos();
+        while (true) {
+            try {
+                return reader.fromBean(store, query);
+            } catch (SyncException e) {
+                Duration waited = Duration.ofNanos(TimeSource.system().nanos() - startNanos);
+                if (patience == null || !isOutage(e) || !patience.lasts(backend.info(), true, waited)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void reportMissed(List<String> keys) {
@@ -337,10 +352,13 @@ public final class ConfigImport {
         if (!optional) {
             throw new ImportException(
                     "Could not import the configuration of '" + application + "'",
-                    "Check the store and its connection properties, raise sync.config.import-timeout, or import 'optional:sync:' to start without the store.",
+                    (startup.readsOffline()
+                                    ? "Start a majority of the members together"
+                                    : "Check the store and its connection properties, raise sync.config.import-timeout")
+                            + ", or import 'optional:sync:' to start without the store.",
                     failure);
         }
-        unreachable = isOutage(failure);
+        unreachable = isOutage(failure) && !startup.readsOffline();
         skipReason = String.valueOf(failure.getMessage());
     }
 }
