@@ -45,14 +45,10 @@ public class NearCacheConfiguration {
                 redis.url(), redis.connectionFactory(), redis.sharded(), redis.allowUndetectedFailovers(), beans);
     }
 
-    /** Hides the decorator from the executors of the application. */
-    record Propagation(TaskDecorator decorator) {}
-
-    @Bean
+    /** Marks that Micrometer's context propagation is present. A decorator bean would also apply to the executors of the application. */
+    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "io.micrometer.context.ContextSnapshot")
-    Propagation syncCachePropagation() {
-        return new Propagation(new ContextPropagatingTaskDecorator());
-    }
+    static class Propagation {}
 
     @Bean
     @ConditionalOnMissingBean
@@ -72,7 +68,7 @@ public class NearCacheConfiguration {
             SingletonSupplier<TaskDecorator> decorators =
                     SingletonSupplier.of(() -> new CompositeTaskDecorator(Stream.concat(
                                     beans.getBeanProvider(TaskDecorator.class).orderedStream(),
-                                    propagation.map(Propagation::decorator).stream())
+                                    propagation.map(present -> new ContextPropagatingTaskDecorator()).stream())
                             .toList()));
             builder.loaderDecorator(task -> decorators.obtain().decorate(task));
         }
