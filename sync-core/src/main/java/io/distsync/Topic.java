@@ -97,7 +97,7 @@ public final class Topic<T> {
      * time the value is needed, on any thread.
      *
      * <p>A service keeps the supplier from its first use of a topic name. If that first topic had no initial value, the
-     * service rejects later topics of that name that declare an initial value.
+     * service rejects later topics of that name that declare an initial value. Beyond 2,000 names of one type, it keeps the supplier only while the application refers to that topic.
      */
     public Topic<T> withInitial(Supplier<? extends T> value) {
         return new Topic<>(

@@ -130,7 +130,7 @@ public final class EventTypes<E> {
         if (decoder == null) {
             throw new UndecodableStateException(
                     event + " has the unknown type '" + Text.quote(body.type())
-                            + "'; register the type or an upcaster. To pass over it, add andIgnoring(name) to the EventFilter, or andIgnoringUnknown() if this service knows only some types");
+                            + "'; register the type or an upcaster. A consumer with an EventFilter can pass over it with andIgnoring(name), or with andIgnoringUnknown() if this service knows only some types");
         }
         try {
             return new RecordedEvent<>(

@@ -132,6 +132,7 @@ final class JobDriver implements JobView.Observer {
 
     void remove(String name) {
         jobs.remove(name);
+        reportHold(name, null);
         updateAgenda(name);
         advance();
     }
@@ -329,19 +330,18 @@ final class JobDriver implements JobView.Observer {
             unregistered.remove(name);
         }
         if (job != null && job.rule().options().isTransactional()) {
-            reportHold(job);
+            reportHold(name, job.hold());
         }
     }
 
-    private void reportHold(LocalJob job) {
+    private void reportHold(String name, @Nullable String hold) {
         Disagreements disagreements =
                 Disagreements.of(context.runtime().service().backend());
-        String id = context.topic().name() + "/" + job.name() + " waits";
-        if (job.hold() == null) {
+        String id = context.topic().name() + "/" + name + " waits";
+        if (hold == null) {
             disagreements.resolve(Disagreements.Kind.JOB, id);
         } else {
-            disagreements.report(
-                    Disagreements.Kind.JOB, id, "Job '" + Text.quote(job.name()) + "' waits, because " + job.hold());
+            disagreements.report(Disagreements.Kind.JOB, id, "Job '" + Text.quote(name) + "' waits, because " + hold);
         }
     }
 

@@ -5,6 +5,7 @@ import static io.distsync.job.JobSchedule.NEVER;
 import io.distsync.internal.log.LogEvent;
 import io.distsync.internal.message.Text;
 import io.distsync.job.JobRule.Facts;
+import io.distsync.job.StoredJobEntry.Run;
 import io.distsync.shard.Shard;
 import io.distsync.shard.ShardGroup;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class LocalJob {
     private final String name;
     private final JobRule rule;
     private final JobTask task;
+    private final JobClock clock;
     private final @Nullable ShardGroup group;
     private final Agenda<Slot> agenda = new Agenda<>();
     private List<Shard> owned = List.of();
@@ -50,7 +52,8 @@ final class LocalJob {
         ALL
     }
 
-    LocalJob(String name, JobRule rule, JobTask task, @Nullable ShardGroup group, long nowNanos) {
+    LocalJob(String name, JobRule rule, JobTask task, @Nullable ShardGroup group, JobClock clock, long nowNanos) {
+        this.clock = clock;
         this.name = name;
         this.rule = rule;
         this.task = task;
@@ -174,14 +177,28 @@ final class LocalJob {
         }
     }
 
-    /** A transactional job does not repeat a run that has started with another number of shards. */
+    /**
+     * A transactional job does not repeat a run that has started with another number of shards. It looks again at its next due time, when that run
+     * may count as missed. The shards of a fixed delay share no due times.
+     */
     long actionTime(Slot slot, StoredJob stored) {
         Facts facts = facts(slot, stored);
-        Optional<Integer> former =
-                rule.options().isTransactional() ? stored.layoutOfNextRun(slot, facts, rule) : Optional.empty();
-        former.ifPresent(shards -> hold = "a run has started with " + shards + " shards, and would repeat with "
-                + slot.shards() + ". Return to " + shards + " shards until it has finished, or send " + ACCEPT_REPEAT);
-        return former.isPresent() ? NEVER : rule.actionTime(facts);
+        long time = rule.actionTime(facts);
+        if (!rule.options().isTransactional() || facts.state().claimed() || time > clock.now()) {
+            return time;
+        }
+        long now = clock.now();
+        Run next = rule.start(facts, "", now, now).state().run();
+        if (next == null || (!next.manual() && rule.schedule().kind() == JobSchedule.Kind.DELAY)) {
+            return time;
+        }
+        Optional<Integer> former = stored.layoutThatStarted(slot, next);
+        if (former.isEmpty()) {
+            return time;
+        }
+        hold = "a run has started with " + former.get() + " shards, and would repeat with " + slot.shards()
+                + ". Return to " + former.get() + " shards until it has finished, or send " + ACCEPT_REPEAT;
+        return next.manual() ? NEVER : rule.schedule().after(now, next.due());
     }
 
     /** Returns why the job waits for an operator, or {@code null}. */

@@ -162,20 +162,14 @@ final class StoredJob {
                 .findAny();
     }
 
-    /** Returns another number of shards with which the next run of the slot has started, unless an operator has accepted the repeat. */
-    Optional<Integer> layoutOfNextRun(Slot slot, Facts facts, JobRule rule) {
-        Definition job = facts.definition();
-        Run run = facts.unfinishedRun();
+    /** Returns another number of shards with which the first attempt of a run has started, unless an operator has accepted the repeat. */
+    Optional<Integer> layoutThatStarted(Slot slot, Run run) {
         return layouts.entrySet().stream()
+                .filter(other -> other.getKey() != slot.shards()
+                        && run.attempt() == 1
+                        && run.due() > Objects.requireNonNull(definition()).repeatsUpTo())
                 .filter(other ->
-                        other.getKey() != slot.shards() && !facts.state().claimed())
-                .filter(other -> {
-                    long due = run != null && !run.manual() ? run.due() : rule.nextDue(job.since(), facts.progress());
-                    return other.getValue().furthestDue >= Math.max(due, job.repeatsUpTo() + 1)
-                            || (facts.isRequested()
-                                    && other.getValue().furthestRequest
-                                            >= Math.max(job.requested(), job.repeatsUpTo() + 1));
-                })
+                        run.due() <= (run.manual() ? other.getValue().furthestRequest : other.getValue().furthestDue))
                 .map(Map.Entry::getKey)
                 .findAny();
     }

@@ -123,7 +123,12 @@ public final class SyncJobs implements AutoCloseable {
             throw new IllegalArgumentException("job '" + Text.quote(name) + "' is already scheduled on this node");
         }
         LocalJob job = new LocalJob(
-                name, rule, decorated, group, context.runtime().time().nanos());
+                name,
+                rule,
+                decorated,
+                group,
+                context.clock(),
+                context.runtime().time().nanos());
         context.mailbox().post(() -> driver.add(job));
         nextJob.complete(null);
     }

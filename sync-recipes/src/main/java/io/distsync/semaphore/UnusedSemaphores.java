@@ -1,5 +1,6 @@
 package io.distsync.semaphore;
 
+import io.distsync.CommitOutcome;
 import io.distsync.MapEntry;
 import io.distsync.MapPage;
 import io.distsync.SyncMap;
@@ -90,7 +91,7 @@ final class UnusedSemaphores {
             names.addAll(takeUnused());
         }
         if (!names.isEmpty() && runtime.service().backend().info().unreachableSince() == null) {
-            boolean unused = CloseAwaiter.await(purgeAll(names), Duration.ofSeconds(1));
+            boolean unused = CloseAwaiter.await(purgeAll(names));
         }
     }
 
@@ -124,7 +125,7 @@ final class UnusedSemaphores {
                 .whenComplete((purged, failure) -> map.close());
     }
 
-    /** Deletes a declared capacity that is the only entry. Returns the head of the empty topic, or else the absent version. */
+    /** Deletes a declared capacity that is the only entry. Returns the head of a topic that may be empty, or else the absent version. */
     private static CompletableFuture<Version> empty(SyncMap<Contender> map, MapPage<Contender> page) {
         List<MapEntry<Contender>> entries = page.entries();
         if (entries.size() != 1
@@ -136,6 +137,6 @@ final class UnusedSemaphores {
                                 SyncSemaphore.CAPACITY,
                                 entries.get(0).versioned().version())
                         .delete(SyncSemaphore.CAPACITY))
-                .thenApply(outcome -> outcome.isCommitted() ? outcome.head() : Version.ABSENT);
+                .thenApply(CommitOutcome::head); // Even a conflict has undone the purge of another node.
     }
 }

@@ -165,6 +165,33 @@ public abstract class JobConformance extends JobInventoryConformance {
         assertThat(Disagreements.of(upgraded.service().backend()).messages()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisplayName("J17: a transactional job does not wait for a due time that it would not run again")
+    void transactionalJobContinuesWithoutARepeat(boolean hasFixedDelay) {
+        JobSchedule schedule = hasFixedDelay ? JobSchedule.fixedDelay(Duration.ofSeconds(100)) : EVERY_100;
+        JobOptions options = OPTIONS.transactional();
+        Node first = new Node();
+        ShardGroup half =
+                first.shards.join(nodes.unique("tenants"), 2, SHARD_OPTIONS.withMaxShards(1), new ShardListener() {});
+        first.jobs.scheduleForEachShard(JOB, half, schedule, options, recorded(NO_WORK));
+        eventually().until(() -> half.owned().size() == 1);
+        settle(first);
+        moveTo(100, first);
+        first.jobs.close();
+        half.close();
+
+        Node upgraded = new Node();
+        ShardGroup three = upgraded.shards.join(nodes.unique("tenants"), 3, SHARD_OPTIONS, new ShardListener() {});
+        upgraded.jobs.scheduleForEachShard(JOB, three, schedule, options, recorded(NO_WORK));
+        awaitOwned(three, 3, upgraded);
+        moveTo(200, upgraded);
+
+        assertThat(dueTimesOfShard(2, 3)).endsWith(at(200));
+        assertThat(upgraded.status().problem()).isNull();
+        assertThat(Disagreements.of(upgraded.service().backend()).messages()).noneMatch(text -> text.contains("waits"));
+    }
+
     @Test
     @DisplayName("J17: a manual run covers each shard, and each shard keeps four items of history")
     void shardsOnTwoNodes() {

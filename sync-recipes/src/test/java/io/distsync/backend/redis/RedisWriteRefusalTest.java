@@ -37,6 +37,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -257,6 +258,23 @@ class RedisWriteRefusalTest {
 
         server.call("CONFIG", "SET", "maxmemory", "0");
         eventually().until(() -> !backend.info().details().containsKey("problem"));
+    }
+
+    @Test
+    void refusedWriteIsNotAppliedAlthoughItsLastRetryOutlastsTheTimeout() {
+        server.call("CONFIG", "SET", "maxmemory-policy", "noeviction");
+        FaultProxy proxy = closeLater(FaultProxy.to(server.port()));
+        SyncBackend backend = connect(builder(RedisURI.create("127.0.0.1", proxy.port())));
+        map(backend, "first").put("key", "a");
+        server.call("CONFIG", "SET", "maxmemory", "1");
+        proxy.delay(Duration.ofMillis(50));
+
+        List<CompletableFuture<?>> writes = IntStream.range(0, 30)
+                .<CompletableFuture<?>>mapToObj(i -> map(backend, "notes" + i).putAsync("key", "a"))
+                .toList();
+
+        assertThat(writes)
+                .allSatisfy(write -> assertThatThrownBy(write::join).hasCauseInstanceOf(NotAppliedException.class));
     }
 
     @Test

@@ -20,7 +20,6 @@ import io.distsync.internal.context.ServiceContext;
 import io.distsync.lock.SyncLocks;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -34,6 +33,8 @@ class TopicRuntimesTest {
 
     private static final Topic<Counter> ROOM =
             Topic.of("room", Counter.class).withInitial(() -> Counter.of(0)).withIdleExpiry(Duration.ofHours(1));
+
+    private static final Topic<Long> SEATS = Topic.of("room", Long.class).withInitial(() -> 100L);
 
     private final SyncService service = SyncService.local();
 
@@ -150,15 +151,13 @@ class TopicRuntimesTest {
 
     @Test
     void derivedTopicsAreBoundedAndADeclaredOneKeepsItsInitialValue() {
-        Topic<Long> room = Topic.of("room", Long.class).withInitial(() -> 100L);
-        IntStream.range(0, 5_000).forEach(i -> service.fetchLatest(room.withName("room:" + i)));
-        assertThat(service.fetchLatest(room)).isEmpty();
+        IntStream.range(0, 5_000).forEach(i -> service.fetchLatest(SEATS.withName("room:" + i)));
+        assertThat(service.fetchLatest(SEATS)).isEmpty();
 
         awaitAtMostTopics(2_000);
 
         assertThat(service.optimisticUpdate(Topic.of("room", Long.class), n -> n + 1)
                         .value())
                 .isEqualTo(101);
-        Reference.reachabilityFence(room);
     }
 }

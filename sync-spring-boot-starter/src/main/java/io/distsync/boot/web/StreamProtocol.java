@@ -235,10 +235,11 @@ final class StreamProtocol {
     }
 
     private boolean readLog(ViewReader<?>.Replay running) {
-        if (accept(running.poll())) {
-            return true;
+        ViewReader.Batch<?> commit = running.poll();
+        if (commit != null && commit.failure() == null) {
+            return accept(commit);
         }
-        if (running.hasFailed()) {
+        if (commit != null || running.hasFailed()) { // A commit lacks the changes that cannot be decoded.
             restart();
         } else if (running.isComplete()) {
             replay = null;

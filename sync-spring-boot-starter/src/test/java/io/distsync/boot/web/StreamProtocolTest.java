@@ -139,6 +139,17 @@ class StreamProtocolTest {
     }
 
     @Test
+    void entryThatWasUndecodableAndThenRemovedDisappearsAtAResume() {
+        map.put("a", "1");
+        connect(SyncStream.of(map));
+        one.storeUndecodable(TOPIC, "a");
+        map.remove("a");
+        connect(SyncStream.of(otherMap));
+
+        assertThat(tab.values()).isEmpty();
+    }
+
+    @Test
     void currentIdNeedsNeitherTheLogNorAMessage() {
         map.put("a", "1");
         connect(SyncStream.of(map).filter(StreamProtocolTest::isPublic));

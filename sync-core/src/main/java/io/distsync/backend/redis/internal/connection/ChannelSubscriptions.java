@@ -1,9 +1,14 @@
 package io.distsync.backend.redis.internal.connection;
 
 import io.distsync.internal.concurrent.Futures;
+import io.distsync.time.Scheduler;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Subscribes to the pub/sub channels of one server. Without a session the methods do nothing, because {@code Feeds}
@@ -12,11 +17,17 @@ import java.util.concurrent.CompletionStage;
 final class ChannelSubscriptions {
 
     private static final int CHANNELS_PER_COMMAND = 256;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final SessionManager sessions;
     private final boolean sharded;
+    private final Scheduler scheduler;
 
-    ChannelSubscriptions(SessionManager sessions, boolean sharded) {
+    /** The channels that a full server has refused, as Redis 8.8 does, and that are still needed. */
+    private final Set<ByteBuffer> refused = ConcurrentHashMap.newKeySet();
+
+    ChannelSubscriptions(SessionManager sessions, boolean sharded, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.sessions = sessions;
         this.sharded = sharded;
     }
@@ -32,11 +43,12 @@ final class ChannelSubscriptions {
         for (int from = 0; from < channels.size(); from += groupSize) {
             byte[][] group = channels.subList(from, Math.min(channels.size(), from + groupSize))
                     .toArray(byte[][]::new);
-            reportFailure(session, sharded ? commands.ssubscribe(group) : commands.subscribe(group));
+            reportFailure(session, List.of(group), sharded ? commands.ssubscribe(group) : commands.subscribe(group));
         }
     }
 
     void unsubscribe(byte[] channel) {
+        refused.remove(ByteBuffer.wrap(channel));
         Session session = sessions.current();
         if (session != null) {
             RedisPubSubAsyncCommands<byte[], byte[]> commands =
@@ -45,13 +57,20 @@ final class ChannelSubscriptions {
         }
     }
 
-    private void reportFailure(Session session, CompletionStage<Void> subscription) {
+    private void reportFailure(Session session, List<byte[]> channels, CompletionStage<Void> subscription) {
         subscription.whenComplete((done, failure) -> {
             if (failure != null) {
                 Throwable cause = Futures.unwrap(failure);
                 sessions.onCommandFailure(session, cause);
                 if (SessionRule.dropsAfterSubscribe(cause)) {
                     sessions.dropSoon(session, cause);
+                } else if (Failures.isOutOfMemory(cause)) {
+                    channels.forEach(channel -> refused.add(ByteBuffer.wrap(channel)));
+                    scheduler.schedule(
+                            () -> subscribe(channels.stream()
+                                    .filter(channel -> refused.remove(ByteBuffer.wrap(channel)))
+                                    .toList()),
+                            RETRY_DELAY);
                 }
             }
         });

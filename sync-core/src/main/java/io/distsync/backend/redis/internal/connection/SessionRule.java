@@ -62,9 +62,9 @@ final class SessionRule {
 
     /**
      * Returns whether a failed subscription ends the session. A rejection by the responsible server does, because the
-     * missing feed would otherwise go unnoticed.
+     * missing feed would otherwise go unnoticed. A full server receives the subscription again instead.
      */
     static boolean dropsAfterSubscribe(Throwable failure) {
-        return Failures.isErrorReply(failure) && !Failures.isWrongServer(failure);
+        return Failures.isErrorReply(failure) && !Failures.isWrongServer(failure) && !Failures.isOutOfMemory(failure);
     }
 }

@@ -52,8 +52,8 @@ class SessionRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NOPERM channel, true", "MOVED 1 127.0.0.1:1, false", "CLUSTERDOWN slot, false"})
-    void rejectedSubscriptionEndsTheSessionUnlessTheSlotMoved(String reply, boolean drops) {
+    @CsvSource({"NOPERM channel, true", "MOVED 1 127.0.0.1:1, false", "CLUSTERDOWN slot, false", "OOM memory, false"})
+    void rejectedSubscriptionEndsTheSessionUnlessItIsRepeated(String reply, boolean drops) {
         assertThat(SessionRule.dropsAfterSubscribe(new RedisCommandExecutionException(reply)))
                 .isEqualTo(drops);
     }
