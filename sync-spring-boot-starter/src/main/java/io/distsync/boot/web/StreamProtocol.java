@@ -269,7 +269,7 @@ final class StreamProtocol {
             return true;
         }
         String key = missed.keySet().iterator().next();
-        Missed changes = missed.remove(key);
+        Missed changes = Objects.requireNonNull(missed.remove(key));
         MapChange<?> present = reader.entry(key);
         if (present != null) {
             send(present);
