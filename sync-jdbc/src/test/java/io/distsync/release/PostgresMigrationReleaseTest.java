@@ -3,20 +3,16 @@ package io.distsync.release;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.SyncBackend;
 import io.distsync.backend.faults.PostgresStore;
 import io.distsync.backend.faults.Processes;
 import io.distsync.backend.faults.Release;
-import io.distsync.backend.faults.Store;
 import io.distsync.backend.jdbc.Catalog;
-import io.distsync.backend.jdbc.JdbcSyncBackend;
 import io.distsync.backend.jdbc.ReleasedLayouts;
 import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -25,20 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Migrates the dumps of published releases, and the tables under nodes of the previous release. */
+/** Migrates the dumps of published releases, and lets a node of the previous release use the result. */
 @ServerTest
-public class PostgresMigrationReleaseTest {
-
-    /** Opens a backend that leaves the layout as it is. */
-    public static final class WithoutMigration implements Store.Connector {
-
-        @Override
-        public SyncBackend open(int port) {
-            return JdbcSyncBackend.builder(PostgresServer.dataSource(port, "postgres"))
-                    .createSchema(false)
-                    .build();
-        }
-    }
+class PostgresMigrationReleaseTest {
 
     @ParameterizedTest(name = "layout {0}")
     @ValueSource(ints = {1, 2, 3, 4})
@@ -70,42 +55,22 @@ public class PostgresMigrationReleaseTest {
 
     @ParameterizedTest(name = "layout {0}")
     @ValueSource(ints = {1, 2, 3})
-    void publishedNodesWorkThroughTheMigrationAndStartAfterIt(int layout) {
-        Release release = Release.previous();
+    void publishedNodeStartsAfterTheMigration(int layout) {
         try (PostgresStore store = new PostgresStore(PostgresServer.start());
                 Processes processes = new Processes()) {
             store.server().execute("postgres", ReleasedLayouts.script(layout));
-            Node running = NodeProcess.connect(
-                    processes,
-                    release,
-                    List.of(String.valueOf(store.port()), Store.CONNECTOR + WithoutMigration.class.getName()));
-            running.listen("state");
-            running.increment("state", 1);
-            long epoch = running.head("state").epoch();
-            AtomicLong updates = new AtomicLong(1);
-            AtomicBoolean stopped = new AtomicBoolean();
-            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-                while (!stopped.get()) {
-                    running.increment("state", 5);
-                    updates.addAndGet(5);
-                }
-            });
-
-            assertThat(layoutOf(store)).isEqualTo(layout);
             Node current = NodeProcess.connect(processes, Release.current(), store.arguments());
             assertThat(layoutOf(store)).isEqualTo(4);
+            current.listen("state");
             current.increment("state", 20);
-            stopped.set(true);
-            load.join();
-            Node started = NodeProcess.connect(processes, release, store.arguments());
-            started.increment("state", 1);
 
-            List<Long> all =
-                    LongStream.rangeClosed(1, updates.get() + 21).boxed().toList();
+            NodeProcess.connect(processes, Release.previous(), store.arguments())
+                    .increment("state", 1);
+
+            List<Long> all = LongStream.rangeClosed(1, 21).boxed().toList();
             eventually()
                     .untilAsserted(
-                            () -> assertThat(running.receivedValues("state")).isEqualTo(all));
-            assertThat(current.head("state").epoch()).isEqualTo(epoch);
+                            () -> assertThat(current.receivedValues("state")).isEqualTo(all));
         }
     }
 

@@ -172,18 +172,25 @@ class BrowserReleaseTest {
             throws IOException {
         SyncMap<String> map = newMap();
         try (Page staying = new Page(first, map, source)) {
-            int received = staying.messagesUntil(write(map, "received")).size();
+            staying.messagesUntil(write(map, "received"));
             String idOfChange = staying.lastId();
             String idOfContents = idOfContents(first, map, source);
-            write(map, "missed");
+            String missed = write(map, "missed");
+            int before = staying.messagesUntil(missed).size();
 
             try (Page afterChange = new Page(second, map, source, LAST_EVENT_ID, idOfChange);
                     Page afterContents = new Page(second, map, source, LAST_EVENT_ID, idOfContents)) {
+                List<Page> resumed = List.of(afterChange, afterContents);
+                for (Page page : resumed) {
+                    assertThat(page.messagesUntil(missed))
+                            .hasSize(second.equals(current) ? 1 : COMMITS)
+                            .noneMatch(message -> message.get("reset").asBoolean());
+                    assertThat(page.tab.values()).isEqualTo(staying.tab.values());
+                }
                 String last = write(map, "live");
 
-                List<JsonNode> expected = staying.messagesUntil(last).subList(received, received + 2 * COMMITS);
-                assertThat(afterChange.messagesUntil(last)).isEqualTo(expected);
-                assertThat(afterContents.messagesUntil(last)).isEqualTo(expected);
+                List<JsonNode> live = staying.messagesUntil(last).subList(before, before + COMMITS);
+                resumed.forEach(page -> assertThat(page.messagesUntil(last)).endsWith(live.toArray(JsonNode[]::new)));
             }
         }
     }

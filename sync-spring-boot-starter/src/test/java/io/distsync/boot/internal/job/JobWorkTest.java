@@ -265,13 +265,14 @@ class JobWorkTest {
     @Test
     void transactionDoesNotFinishARunWhoseWorkContinues() {
         JobTransactions transactions = Mockito.mock();
+        Mockito.when(transactions.canJoin()).thenReturn(true);
         var context = applications.start(it -> {
             it.register(SyncJobTest.Transactions.class, Asynchronous.class);
             it.registerBean(JobTransactions.class, () -> transactions);
         });
 
         assertThat(trigger(context).detail()).contains("no mail");
-        Mockito.verifyNoInteractions(transactions);
+        Mockito.verifyNoMoreInteractions(Mockito.ignoreStubs(transactions));
     }
 
     @Test

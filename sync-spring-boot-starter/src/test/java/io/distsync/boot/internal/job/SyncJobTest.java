@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.EachShard;
@@ -387,6 +388,7 @@ class SyncJobTest {
     @ExtendWith(OutputCaptureExtension.class)
     void overruledRollbackRuleIsReportedAtStartupAndAtTheRollback(CapturedOutput output) {
         JobTransactions joined = mock();
+        when(joined.canJoin()).thenReturn(true);
         doAnswer(call -> {
                     TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
                     return null;
