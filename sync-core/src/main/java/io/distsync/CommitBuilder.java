@@ -27,6 +27,7 @@ public final class CommitBuilder<V> {
     private final List<Check> checks = new ArrayList<>();
     private final List<Mutation> mutations = new ArrayList<>();
     private Selection selection = Selection.none();
+    private long payloadBytes;
 
     CommitBuilder(TopicFormat<V> format) {
         this.format = format;
@@ -117,6 +118,7 @@ public final class CommitBuilder<V> {
 
     private CommitBuilder<V> mutate(Mutation mutation) {
         requireCapacity(mutations, "mutations");
+        payloadBytes = format.addWithinSizeLimit(payloadBytes, mutation.payload());
         mutations.add(mutation);
         return this;
     }

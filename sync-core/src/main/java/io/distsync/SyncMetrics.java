@@ -28,7 +28,7 @@ public interface SyncMetrics {
      * Called after a commit was applied.
      *
      * @param updates the number of successful calls in the commit, including calls that changed nothing
-     * @param elapsed the time since the batch was formed, including its update functions and all retries
+     * @param elapsed the time since its first write was first sent, including all retries
      */
     default void committed(String topic, int updates, Duration elapsed) {}
 

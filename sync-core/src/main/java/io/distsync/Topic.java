@@ -111,7 +111,7 @@ public final class Topic<T> {
     }
 
     /**
-     * Returns a copy in which the updates of one batch may share a revision. Only the last value is stored and
+     * Returns a copy in which the updates of one commit may share a revision. Only the last value is stored and
      * broadcast, and all callers receive its version. Each function is still applied once, in order.
      */
     public Topic<T> withConflation() {

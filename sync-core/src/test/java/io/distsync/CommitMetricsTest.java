@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Tests the measurements that the update pipeline reports. */
+/** Tests the measurements that the writes report. */
 class CommitMetricsTest extends ScriptedStoreTestBase {
 
     @Test

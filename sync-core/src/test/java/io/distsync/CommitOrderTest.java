@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -232,7 +233,11 @@ class CommitOrderTest {
     @DisplayName("S33: updates that no longer fit into a retried commit still precede later updates")
     void overflowKeepsTheOrder() {
         String large = "x".repeat(8_000);
-        UnaryOperator<Counter> growing = state -> new Counter(state.value() + 1, state.value() < 10_000 ? "" : large);
+        AtomicInteger runs = new AtomicInteger();
+        UnaryOperator<Counter> growing = state -> {
+            runs.incrementAndGet();
+            return new Counter(state.value() + 1, state.value() < 10_000 ? "" : large);
+        };
         List<Held> held = Stream.generate(Held::new).limit(2).toList();
         connection.next(held.toArray(Fault[]::new));
         List<CompletableFuture<Versioned<Counter>>> all = new ArrayList<>();
@@ -241,11 +246,14 @@ class CommitOrderTest {
                 all.add(node.optimisticUpdateAsync(topic, growing));
             }
         };
-        update.accept(4); // one in flight, three queued
+        update.accept(1);
+        held.get(0).awaitArrival();
+        update.accept(3); // one in flight, three queued
+        eventually().until(() -> runs.get() == 4);
         held.get(0).release();
         held.get(1).awaitArrival();
-        update.accept(3); // three in flight, three queued
-        assertThat(attempts().stream().map(it -> it.mutations().size())).containsExactly(1, 3);
+        update.accept(3); // up to three in flight, and three more queued
+        assertThat(attempts().get(1).mutations()).hasSizeBetween(2, 3);
 
         nodes.rival(topic, Counter.of(10_000)); // the three retried updates no longer fit into one commit
         held.get(1).release();
@@ -277,6 +285,7 @@ class CommitOrderTest {
         Held first = new Held();
         connection.next(first);
         CompletableFuture<Versioned<Counter>> one = node.optimisticUpdateAsync(topic, state -> state.plus(1));
+        first.awaitArrival();
         CompletableFuture<Versioned<Counter>> other = node.optimisticUpdateAsync(topic, state -> state.plus(10));
         node.close();
         assertThat(failureOf(() -> one)).isInstanceOf(OutcomeUnknownException.class);

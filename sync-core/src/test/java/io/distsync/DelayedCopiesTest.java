@@ -3,12 +3,10 @@ package io.distsync;
 import static io.distsync.Nodes.failureOf;
 import static io.distsync.Nodes.join;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.distsync.ScriptedBackend.Delayed;
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.backend.CommitResult;
-import io.distsync.backend.Mutation;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
 import io.distsync.version.Version;
@@ -27,18 +25,20 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
     private SyncService node;
     private Topic<Long> topic;
     private SyncMap<Long> map;
-    private Gate gate;
+    private final ScriptedBackend.Held occupant = new ScriptedBackend.Held();
 
     @BeforeEach
     void occupyTheNode() {
         node = nodes.open();
         topic = Topic.of(nodes.newName(), Long.class).withInitial(() -> 0L);
         map = node.map(topic);
-        gate = nodes.occupy(node, topic);
+        connection().next(occupant);
+        var unused = map.removeAsync("occupant");
     }
 
     @Test
-    @DisplayName("S52: the neighbour of a commit whose check may pass later is applied once, and excludes the copy")
+    @DisplayName(
+            "S52: the neighbour of a commit whose check may pass later is unknown too, because the copy can still apply both")
     void repetitionConflictsForNow() {
         nodes.rival(topic, "claim", 1L);
         var claim = map.commitAsync(commit -> commit.expectAbsent("claim").put("claim", 2L));
@@ -47,26 +47,9 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
         send(Fault.pass());
 
         assertThat(failureOf(() -> claim)).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(join(neighbour).isCommitted()).isTrue();
+        assertThat(failureOf(() -> neighbour)).isInstanceOf(OutcomeUnknownException.class);
         map.remove("claim");
-        assertThat(catchThrowable(copy::arrive)).isNotNull();
-        assertThat(entries()).isEqualTo(Map.of("sum", 1L));
-    }
-
-    @Test
-    @DisplayName("S52: if the copy arrives before the repetition of the neighbour, that outcome is unknown")
-    void copyArrivesBetweenTwoRepetitions() {
-        nodes.rival(topic, "claim", 1L);
-        var claim = map.commitAsync(commit -> commit.expectAbsent("claim").put("claim", 2L));
-        var neighbour = add();
-
-        send(Fault.followedBy(Fault.pass(), () -> {
-            nodes.commit(topic, List.of(), Mutation.delete("claim"));
-            copy.arrive();
-        }));
-
-        assertThat(List.of(claim, neighbour))
-                .allSatisfy(call -> assertThat(failureOf(() -> call)).isInstanceOf(OutcomeUnknownException.class));
+        copy.arrive();
         assertThat(entries()).isEqualTo(Map.of("claim", 2L, "sum", 1L));
     }
 
@@ -140,7 +123,7 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
         var overflow = map.commitAsync(commit -> commit.add("full", 1));
         var after = Stream.generate(this::add).limit(100).toList();
 
-        gate.open();
+        occupant.release();
 
         assertThat(failureOf(() -> overflow)).isInstanceOf(RejectedException.class);
         Stream.concat(before.stream(), after.stream()).forEach(Nodes::join);
@@ -152,10 +135,9 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
         return map.commitAsync(commit -> commit.add("sum", 1));
     }
 
-    /** The first commit is that of the occupant. */
     private void send(Fault repetition) {
-        connection().next(Fault.pass(), copy, repetition);
-        gate.open();
+        connection().next(copy, repetition);
+        occupant.release();
     }
 
     private Map<String, Long> entries() {

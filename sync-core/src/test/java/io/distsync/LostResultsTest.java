@@ -62,7 +62,7 @@ class LostResultsTest {
                     time,
                     time,
                     threads,
-                    new ServiceContext.Settings(BOUND, BOUND, 10, 0, TopicOptions.Retention.changes(256), false))
+                    new ServiceContext.Settings(BOUND, BOUND, 10, 0, TopicOptions.Retention.changes(256)))
             .map(TOPIC);
     private final MapReplica<Integer> replica = Nodes.join(map.replicaAsync());
     private final DistributedSync<Integer> handle = Nodes.join(map.syncAsync("a"));

@@ -19,7 +19,7 @@ class MapExecutorTest extends ScriptedStoreTestBase {
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
     @Test
-    void executorProcessesTheReplyToACommit() throws InterruptedException {
+    void executorCompletesACommit() throws InterruptedException {
         SyncMap<Counter> map = nodes.open().map(nodes.counters());
         Held held = new Held();
         connection().next(held);
@@ -27,7 +27,6 @@ class MapExecutorTest extends ScriptedStoreTestBase {
         CompletableFuture<CommitOutcome<Counter>> outcome = RecipeMap.of(map).commitOn(tasks::add, put);
 
         held.release();
-        tasks.take().run(); // resumes the pipeline
 
         assertThat(completeOnExecutor(outcome).isCommitted()).isTrue();
     }

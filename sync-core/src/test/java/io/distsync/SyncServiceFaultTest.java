@@ -9,6 +9,8 @@ import io.distsync.ScriptedBackend.Delayed;
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
 import io.distsync.backend.Change;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Page;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.backend.TopicOptions;
 import io.distsync.codec.Codec;
@@ -345,5 +347,18 @@ class SyncServiceFaultTest extends ScriptedStoreTestBase {
         List<Change> log = nodes.log(topic);
         assertThat(log.stream().map(Change::request).distinct().count()).isLessThanOrEqualTo(log.size());
         assertThat(nodes.head(topic).revision()).isEqualTo(stored);
+    }
+
+    @Test
+    void malformedReplyLeavesTheTopicUsable() {
+        SyncMap<Counter> map = nodes.open().map(nodes.counters());
+        connection()
+                .next((commit, store) -> store.apply(commit)
+                        .thenApply(reply -> new CommitResult.Committed(reply.head(), List.of(), Page.NOTHING)));
+
+        assertThat(Nodes.failureOf(() -> map.putAsync("key", Counter.of(1))))
+                .isInstanceOf(OutcomeUnknownException.class);
+
+        assertThat(map.update("key", value -> value.plus(1)).value()).isEqualTo(Counter.of(2));
     }
 }

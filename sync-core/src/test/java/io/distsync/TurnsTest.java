@@ -22,7 +22,9 @@ import io.distsync.time.VirtualTime;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -99,12 +101,12 @@ class TurnsTest {
     }
 
     @Test
-    @DisplayName("S33: no write overtakes an asynchronous call that waits for its turn")
+    @DisplayName("S33: a write without a function does not overtake one of its thread that waits for its turn")
     void asynchronousCallsKeepTheirOrder() {
         SyncMap<Counter> map = open().map(TOPIC);
         join(turns.request(RIVAL));
 
-        var hot = map.updateAsync("hot", state -> state.plus(1));
+        var hot = map.putAsync("hot", Counter.ZERO);
         var cold = map.putAsync("cold", Counter.ZERO);
 
         assertThat(commits).hasValue(0);
@@ -202,50 +204,44 @@ class TurnsTest {
     }
 
     @Test
-    @DisplayName("S38: a batch of slow functions is divided, so that each commit arrives within its turn")
-    void slowBatchIsDivided() {
-        VirtualTime nodeTime = new VirtualTime();
-        SyncMap<Counter> map = open(builder -> builder.time(nodeTime)).map(TOPIC);
+    @DisplayName("S38: a commit in a turn does not wait for a slow function behind it")
+    void slowFollowerDoesNotHoldTheTurn() {
+        SyncMap<Counter> map = open().map(TOPIC);
         join(turns.request(RIVAL));
-        var updates = Stream.generate(() -> map.updateAsync("hot", state -> {
-                    nodeTime.advance(Duration.ofMillis(60));
-                    return state.plus(1);
-                }))
-                .limit(3)
-                .toList();
+        Gate gate = new Gate();
+        var quick = map.updateAsync("hot", state -> state.plus(1));
+        var slow = map.updateAsync("hot", state -> {
+            gate.pass();
+            return state.plus(1);
+        });
 
         turns.leave(RIVAL);
 
-        assertThat(updates)
-                .map(update -> join(update).value())
-                .containsExactly(Counter.of(1), Counter.of(2), Counter.of(3));
-        assertThat(commits).hasValue(2);
+        assertThat(join(quick).value()).isEqualTo(Counter.of(1));
+        awaitNoPlace();
+        gate.open();
+        assertThat(join(slow).value()).isEqualTo(Counter.of(2));
     }
 
     @Test
-    @DisplayName("S38: a write whose turn has started precedes the writes that are queued on its node")
+    @DisplayName("S38, S50: a write whose turn has started does not wait for the asynchronous function of another key")
     void turnDoesNotWaitForABacklog() {
         SyncService node = open();
         join(turns.request(RIVAL));
         Together.Running<Versioned<Counter>> waiting = startUpdate(node);
         eventually().untilAsserted(() -> assertThat(places).hasSize(1));
-        eventually().untilAsserted(() -> assertThat(waiting.thread().getState()).isEqualTo(Thread.State.TIMED_WAITING));
         Gate gate = new Gate();
-        var unused = node.map(TOPIC).updateAsync("slow", state -> {
+        var slow = node.map(TOPIC).updateAsync("slow", state -> {
             gate.pass();
             return state;
         });
         gate.awaitArrival();
-        var backlog = node.map(TOPIC).putAsync("cold", Counter.ZERO);
 
         turns.leave(RIVAL);
-        eventually()
-                .untilAsserted(() -> assertThat(node.status().topics().get(0).pendingUpdates())
-                        .as("the returned write counts twice")
-                        .isEqualTo(4));
-        gate.open();
 
-        assertThat(waiting.result().version()).isLessThan(join(backlog).version());
+        assertThat(waiting.result().value()).isEqualTo(Counter.of(1));
+        gate.open();
+        join(slow);
     }
 
     @Test
@@ -291,23 +287,25 @@ class TurnsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 40})
-    @DisplayName(
-            "S33: blocking and asynchronous writes of contending nodes apply once each, in the order of each thread")
+    @DisplayName("S33: blocking and asynchronous writes of contending nodes apply once each, in the order of each key")
     void mixedWrites(int keys) {
         List<SyncService> nodes = Stream.generate(this::open).limit(5).toList();
         Together.run(20, thread -> {
             Random random = new Random(thread);
             SyncMap<Counter> map = nodes.get(thread % nodes.size()).map(TOPIC);
-            List<CompletableFuture<Version>> versions = new ArrayList<>();
+            Map<String, List<CompletableFuture<Version>>> versions = new HashMap<>();
             for (int i = 0; i < 150; i++) {
                 String key = "key" + random.nextInt(keys);
-                versions.add(
-                        random.nextInt(20) < thread
-                                ? map.updateAsync(key, state -> state.plus(1)).thenApply(Versioned::version)
-                                : CompletableFuture.completedFuture(
-                                        map.update(key, state -> state.plus(1)).version()));
+                versions.computeIfAbsent(key, absent -> new ArrayList<>())
+                        .add(
+                                random.nextInt(20) < thread
+                                        ? map.updateAsync(key, state -> state.plus(1))
+                                                .thenApply(Versioned::version)
+                                        : CompletableFuture.completedFuture(map.update(key, state -> state.plus(1))
+                                                .version()));
             }
-            assertThat(versions).map(Nodes::join).isSorted();
+            versions.values()
+                    .forEach(ofKey -> assertThat(ofKey).map(Nodes::join).isSorted());
         });
 
         assertThat(open().map(TOPIC).read(Selection.first("", keys)).entries().stream()

@@ -47,7 +47,6 @@ import io.distsync.internal.service.RawTopic;
 import io.distsync.internal.service.RecipeMap;
 import io.distsync.internal.write.BulkWrite;
 import io.distsync.internal.write.TopicCalls;
-import io.distsync.internal.write.TopicReads;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.tier.SlowTest;
 import java.io.File;
@@ -94,10 +93,11 @@ class ArchitectureTest {
     private static final String LOG = "io.distsync.internal.log..";
     private static final String DEPLOYMENT = "io.distsync.internal.deployment";
     private static final String CONTEXT = "io.distsync.internal.context";
+    private static final String CALL = "io.distsync.internal.call";
     private static final String WRITE = "io.distsync.internal.write";
     private static final String READ = "io.distsync.internal.read";
     private static final String SERVICE = "io.distsync.internal.service";
-    private static final String[] ENGINE = {CONTEXT, WRITE, READ, SERVICE};
+    private static final String[] ENGINE = {CONTEXT, CALL, WRITE, READ, SERVICE};
     private static final String LOGGING = "io.distsync.logging..";
     private static final String[] BACKENDS = {LOCAL, REDIS, KAFKA};
     private static final DescribedPredicate<JavaClass> LIBRARY = resideInAPackage("io.distsync..");
@@ -163,7 +163,7 @@ class ArchitectureTest {
             .and()
             .doNotBelongToAnyOf(TopicCalls.class, TopicViews.class)
             .and()
-            .doNotBelongToAnyOf(TopicReads.class, BulkWrite.class, ViewReader.class) // The entries return these.
+            .doNotBelongToAnyOf(BulkWrite.class, ViewReader.class) // The entries return these.
             .should()
             .bePackagePrivate()
             .because("their rules for threads hold only if all calls pass through the entry");

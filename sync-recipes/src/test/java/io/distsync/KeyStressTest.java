@@ -182,7 +182,7 @@ class KeyStressTest {
         PayloadFormat<Stamp> format = Codec.json().format(Stamp.class);
         Map<Version, Long> writeAt = new HashMap<>();
         Map<Long, List<String>> storedKeys = new HashMap<>();
-        Map<Integer, Long> lastOfThread = new HashMap<>();
+        Map<String, Long> lastOfThread = new HashMap<>();
         for (Change change : new TreeMap<>(changes.stream()
                         .collect(Collectors.toMap(Change::version, same -> same, (one, repeated) -> one)))
                 .values()) {
@@ -198,9 +198,9 @@ class KeyStressTest {
                         .isIn(-1L, writeAt.getOrDefault(change.previous(), 0L));
                 if (Objects.requireNonNull(calls.get(stamp.write)).outcome.join() == Outcome.APPLIED) {
                     assertThat(stamp.write)
-                            .as("the order of one thread")
-                            .isGreaterThanOrEqualTo(lastOfThread.getOrDefault(stamp.thread, 0L));
-                    lastOfThread.put(stamp.thread, stamp.write);
+                            .as("the order of one thread on one key")
+                            .isGreaterThanOrEqualTo(lastOfThread.getOrDefault(stamp.thread + change.key(), 0L));
+                    lastOfThread.put(stamp.thread + change.key(), stamp.write);
                 }
             }
         }

@@ -4,6 +4,12 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.distsync.backend.Commit;
+import io.distsync.backend.CommitResult;
+import io.distsync.backend.Entry;
+import io.distsync.backend.ForwardingSyncBackend;
+import io.distsync.backend.Page;
+import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.backend.redis.RedisFixture;
@@ -22,11 +28,14 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The workloads of {@link SmallHeapTest}. The arguments are the name of one, and the port of Redis or 0 for local mode. */
 final class SmallHeapProgram {
@@ -36,6 +45,10 @@ final class SmallHeapProgram {
         FLOOD(SmallHeapProgram::flood),
         BURST(SmallHeapProgram::burst),
         MANY_NAMES(SmallHeapProgram::manyNames),
+        CONFLICTS_WITH_LARGE_ENTRIES(SmallHeapProgram::conflictsWithLargeEntries),
+        UPDATES_OF_MANY_ENTRIES(service -> updates(service, 500, 100_000, text -> text + "y")),
+        SHORTENED_ENTRIES(service -> updates(service, 200, 900_000, text -> "short")),
+        SMALL_PUTS(SmallHeapProgram::smallPuts),
         OVERSIZED_VALUES(SmallHeapProgram::oversizedValues);
 
         @SuppressWarnings("ImmutableEnumChecker") // a static method
@@ -47,6 +60,9 @@ final class SmallHeapProgram {
     }
 
     private static final long MEGABYTE = 1 << 20;
+
+    /** The size of the entries that reads and conflicts have returned. */
+    private static final AtomicLong RECEIVED_BYTES = new AtomicLong();
 
     private SmallHeapProgram() {}
 
@@ -62,10 +78,80 @@ final class SmallHeapProgram {
         });
         Workload.valueOf(arguments[0])
                 .action
-                .accept(SyncService.builder(backend)
+                .accept(SyncService.builder(counting(backend))
                         .timeout(Duration.ofMinutes(2))
                         .build());
         Runtime.getRuntime().halt(0);
+    }
+
+    private static SyncBackend counting(SyncBackend backend) {
+        return new ForwardingSyncBackend(backend) {
+            @Override
+            public CompletionStage<Page> read(String topic, Selection selection) {
+                return super.read(topic, selection).thenApply(page -> {
+                    page.entries().forEach(SmallHeapProgram::count);
+                    return page;
+                });
+            }
+
+            @Override
+            public CompletionStage<CommitResult> commit(Commit commit) {
+                return super.commit(commit).thenApply(result -> {
+                    if (result instanceof CommitResult.Conflict conflict) {
+                        conflict.failed().forEach(failed -> count(failed.entry()));
+                    }
+                    return result;
+                });
+            }
+        };
+    }
+
+    private static void count(@Nullable Entry entry) {
+        RECEIVED_BYTES.addAndGet(entry == null ? 0 : entry.payload().knownSize());
+    }
+
+    /** Returns a map whose entries another service has written, so that this one knows neither them nor their size. */
+    private static SyncMap<String> filled(SyncService service, int entries, int length) {
+        try (SyncService writer = SyncService.using(service.backend())) {
+            IntStream.range(0, entries)
+                    .forEach(i -> withoutLog(writer, "filled").put("k" + i, "x".repeat(length)));
+        }
+        return withoutLog(service, "filled");
+    }
+
+    private static void conflictsWithLargeEntries(SyncService service) {
+        SyncMap<String> map = filled(service, 200, 900_000);
+        List<CompletableFuture<Boolean>> outcomes = IntStream.range(0, 200)
+                .mapToObj(i -> map.commitAsync(
+                                commit -> commit.expectAbsent("k" + i).put("k" + i, "new"))
+                        .thenApply(CommitOutcome::isCommitted))
+                .toList();
+        assertThat(outcomes).map(Nodes::join).containsOnly(false);
+    }
+
+    private static void updates(SyncService service, int entries, int length, UnaryOperator<String> function) {
+        SyncMap<String> map = filled(service, entries, length);
+        List<CompletableFuture<Boolean>> outcomes = IntStream.range(0, entries)
+                .mapToObj(i -> map.updateAsync("k" + i, function).thenApply(Versioned::present))
+                .toList();
+        assertThat(outcomes).map(Nodes::join).containsOnly(true);
+        assertThat(RECEIVED_BYTES).hasValueBetween((long) entries * length, 2L * entries * length);
+    }
+
+    /** No put leaves the node until all have been started. */
+    private static void smallPuts(SyncService service) {
+        SyncMap<Long> map = service.map(Topic.of("map", Long.class).withInitial(() -> 0L));
+        Runnable release = block(service, map);
+        CompletableFuture<?>[] calls = IntStream.range(0, 200_000)
+                .mapToObj(i -> map.putAsync("k" + i, (long) i))
+                .toArray(CompletableFuture<?>[]::new);
+        release.run();
+        eventually().until(() -> Arrays.stream(calls).allMatch(CompletableFuture::isDone));
+        long failed = Arrays.stream(calls)
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .count();
+        assertThat(failed).isBetween(1L, 55_000L);
+        assertThat(Nodes.failureOf(() -> calls[199_999])).hasMessageContaining("overload");
     }
 
     private static void largeValues(SyncService service) {
@@ -96,7 +182,7 @@ final class SmallHeapProgram {
         for (int i = 0; i < calls; i++) {
             String key = "k" + i % 100;
             CompletableFuture<?> call =
-                    i < 70_000 ? map.updateAsync(key, n -> n + 1) : map.commitAsync(commit -> commit.add(key, 1));
+                    i < 70_000 ? map.updateAsync("", n -> n + 1) : map.commitAsync(commit -> commit.add(key, 1));
             var unused = call.whenComplete((result, failure) -> {
                 if (failure == null || failure instanceof NotAppliedException) {
                     (failure == null ? applied : refused).incrementAndGet();
@@ -131,6 +217,8 @@ final class SmallHeapProgram {
                 }))
                 .start();
         entered.join();
+        var unused =
+                map.putAsync("", 0L); // The later writes of this thread wait behind it, unless they have a function.
         return () -> released.complete(0L);
     }
 
@@ -167,13 +255,18 @@ final class SmallHeapProgram {
         Rows rows = new Rows(new ArrayList<>(Collections.nCopies(400, "x".repeat(1_000_000))));
         SyncMap<Rows> map = service.map(Topic.of("rows", Rows.class).withInitial(() -> new Rows(List.of())));
 
+        SyncMap<String> texts = service.map(Topic.of("texts", String.class));
+        List<String> keys = IntStream.range(0, 256).mapToObj(i -> "k" + i).toList();
+        String text = "x".repeat(900_000);
         Stream.<Callable<?>>of(
                         () -> service.send(Topic.of("text", String.class), "x".repeat(60_000_000)),
                         () -> service.send(Topic.of("bytes", byte[].class), new byte[60_000_000]),
                         () -> map.put("a", rows),
                         () -> map.update("a", empty -> rows),
                         () -> map.asMap().merge("a", rows, (stored, given) -> given),
-                        () -> map.commit(commit -> commit.put("a", rows)))
+                        () -> map.commit(commit -> commit.put("a", rows)),
+                        () -> texts.commit(commit -> keys.forEach(key -> commit.put(key, text))),
+                        () -> texts.updateAll(keys, entries -> keys.forEach(key -> entries.put(key, text))))
                 .forEach(call -> assertThatIllegalArgumentException()
                         .isThrownBy(call::call)
                         .withMessageContaining("sync.max-payload-size"));

@@ -86,15 +86,16 @@ abstract class ComputeConformance {
     @Test
     @DisplayName("S41: calls that share a commit see each other's removals")
     void callsThatShareACommitSeeRemovals() {
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         SyncMap<Counter> map = node.map(nodes().counters());
         map.put("room", ONE, LeaseOptions.lease("old", Duration.ofHours(1)));
-        Gate gate = nodes().occupy(node, map.topic());
+        held.hold(map.topic(), "room");
 
         var left = map.computeAsync("room", ComputeConformance::leave);
         var touched = map.updateIfPresentAsync("room", members -> TWO);
         var joined = map.computeAsync("room", ComputeConformance::enter);
-        gate.open();
+        held.release(map.topic(), "room");
 
         assertThat(join(left)).isEmpty();
         assertThat(join(touched)).isEmpty();

@@ -90,12 +90,13 @@ abstract class EntryConformance {
     @Test
     @DisplayName("S10: a conflated update keeps the lease of the write that it replaces")
     void conflationKeepsTheLease() {
-        SyncService node = nodes().open();
-        SyncMap<Counter> map = node.map(nodes().countersOfOneBatch().withConflation());
-        Gate gate = nodes().occupy(node, map.topic());
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
+        SyncMap<Counter> map = node.map(nodes().counters().withConflation());
+        held.hold(map.topic(), "key");
         var leased = map.putAsync("key", ONE, LeaseOptions.lease("id", HOUR));
         var updated = map.updateAsync("key", any -> TWO);
-        gate.open();
+        held.release(map.topic(), "key");
 
         assertThat(join(leased)).isEqualTo(join(updated));
         assertThat(leaseOf(map, "key")).isEqualTo("id");

@@ -53,7 +53,7 @@ abstract class FunctionThreadConformance {
                 function -> map.asMap().computeIfPresent("key", (key, stored) -> function.apply(stored)),
                 function -> map.asMap().merge("key", Counter.ZERO, (stored, given) -> function.apply(stored)),
                 function -> node.fencedUpdate(topic, "fence", token, function));
-        Gate gate = nodes().occupy(node, topic);
+        Gate gate = nodes().occupy(node, topic, "", "key");
         List<Together.Running<Set<Thread>>> callers = new ArrayList<>();
         for (Function<UnaryOperator<Counter>, ?> call : calls) {
             callers.add(queue(() -> {
@@ -77,16 +77,17 @@ abstract class FunctionThreadConformance {
     @Test
     @DisplayName("S48: blocking updates keep their order and share a commit, although each function has its own thread")
     void blockingUpdatesShareACommit() {
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         Topic<Counter> topic = nodes().counters();
-        Gate gate = nodes().occupy(node, topic);
+        held.hold(topic, "");
         List<Together.Running<?>> callers = new ArrayList<>();
         for (char letter = 'a'; letter <= 'l'; letter++) {
             String user = String.valueOf(letter);
             callers.add(queue(() -> as(user, () -> node.optimisticUpdate(topic, state -> state.noting(user())))));
         }
 
-        gate.open();
+        held.release(topic, "");
 
         callers.forEach(Together.Running::result);
         assertThat(node.fetchLatest(topic).orElseThrow().value().note()).isEqualTo("abcdefghijkl");
@@ -109,19 +110,19 @@ abstract class FunctionThreadConformance {
             assertThatThrownBy(() -> node.optimisticUpdate(topic, state -> noting(runs, "ended", state)))
                     .isInstanceOf(NotAppliedException.class);
             assertThat(Thread.interrupted()).isTrue();
+            runs.add("returned");
             return node.optimisticUpdate(topic, state -> noting(runs, "next", state));
         });
         occupant.open();
         inBatch.awaitArrival();
-        long pending = node.status().pendingUpdates();
 
         pooled.interrupt();
-        eventually().until(() -> node.status().pendingUpdates() > pending);
+        eventually().until(() -> runs.contains("returned"));
         inBatch.open();
 
         first.result();
         pooled.result();
-        assertThat(runs).containsOnly("next");
+        assertThat(runs).containsOnly("returned", "next");
     }
 
     @Test

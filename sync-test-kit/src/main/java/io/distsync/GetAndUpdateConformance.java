@@ -36,7 +36,7 @@ abstract class GetAndUpdateConformance {
 
         assertThat(entry.getAndUpdate(counter -> counter.plus(1)))
                 .isEqualTo(new Versioned<>(Counter.ZERO, Version.ABSENT, false));
-        Gate gate = nodes().occupy(node, topic);
+        Gate gate = nodes().occupy(node, topic, "key");
         var afterConflict = entry.getAndUpdateAsync(counter -> counter.plus(1));
         Version rival = nodes().rival(topic, "key", Counter.of(10));
         gate.open();
@@ -51,15 +51,16 @@ abstract class GetAndUpdateConformance {
     @Test
     @DisplayName("S49: getAndUpdate returns what an earlier write of its batch has left")
     void seesTheWritesOfItsBatch() {
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         Topic<Counter> topic = nodes().counters();
         SyncMap<Counter> map = node.map(topic);
-        Gate gate = nodes().occupy(node, topic);
+        held.hold(topic, "key");
         var put = map.putAsync("key", Counter.of(5));
         var afterPut = map.getAndUpdateAsync("key", counter -> counter.plus(1));
         var removed = map.removeAsync("key");
         var afterRemoval = map.getAndUpdateAsync("key", counter -> counter.plus(1));
-        gate.open();
+        held.release(topic, "key");
 
         assertThat(join(afterPut)).isEqualTo(join(put));
         assertThat(join(removed)).isTrue();
@@ -71,13 +72,14 @@ abstract class GetAndUpdateConformance {
     @DisplayName(
             "S49: in a conflated topic, the previous value does not carry the version of the value that has replaced it")
     void conflatedInputHasAnOlderVersion() {
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         Topic<Counter> topic = nodes().counters().withConflation();
         SyncMap<Counter> map = node.map(topic);
-        Gate gate = nodes().occupy(node, topic);
+        held.hold(topic, "key");
         var first = map.getAndUpdateAsync("key", counter -> counter.plus(1));
         var second = map.getAndUpdateAsync("key", counter -> counter.plus(1));
-        gate.open();
+        held.release(topic, "key");
 
         assertThat(join(first).value()).isEqualTo(Counter.ZERO);
         assertThat(join(second).value()).isEqualTo(Counter.of(1));

@@ -158,14 +158,15 @@ abstract class IsolationConformance {
     @DisplayName("S36: each caller on a conflated topic receives the value that its version holds")
     void conflatedResultsBelongToTheirVersions() {
         Topic<Counter> topic = nodes().counters().withConflation();
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         Version first = node.send(topic, Counter.of(1)).version();
-        Gate gate = nodes().occupy(node, topic);
+        held.hold(topic, "");
         var unchanged = node.optimisticUpdateAsync(topic, state -> state);
         var replaced = node.compareAndSetAsync(topic, first, Counter.of(2));
         var last = node.sendAsync(topic, Counter.of(3));
         var deleted = node.deleteAsync(topic);
-        gate.open();
+        held.release(topic, "");
 
         assertThat(join(deleted)).isTrue();
         assertThat(join(unchanged)).isEqualTo(new Versioned<>(Counter.of(1), first, true));

@@ -153,7 +153,7 @@ final class IsolationTrial {
     }
 
     private void batch() {
-        Gate gate = nodes.occupy(writer, topic);
+        Gate gate = nodes.occupy(writer, topic, key);
         var first = map.updateAsync(key, appending("1"));
         var failed = map.updateAsync(key, this::fail);
         var second = map.updateAsync(key, appending("2"));

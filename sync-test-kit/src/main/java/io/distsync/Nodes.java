@@ -96,10 +96,21 @@ public final class Nodes implements AutoCloseable {
         return open(builder -> builder);
     }
 
+    /** Starts a node whose commits a test can hold, so that the writes behind them share the next one. */
+    HeldNode openHeld(UnaryOperator<SyncService.Builder> settings) {
+        HeldNode held = new HeldNode();
+        held.service = open(settings, held::wrap);
+        return held;
+    }
+
     /** Starts a node with custom settings. */
     SyncService open(UnaryOperator<SyncService.Builder> settings) {
+        return open(settings, backend -> backend);
+    }
+
+    private SyncService open(UnaryOperator<SyncService.Builder> settings, UnaryOperator<SyncBackend> wrapper) {
         SyncBackend backend = fixture.connect();
-        SyncService.Builder builder = fixture.configure(SyncService.builder(decorator.apply(backend)))
+        SyncService.Builder builder = fixture.configure(SyncService.builder(wrapper.apply(decorator.apply(backend))))
                 .name("node" + services.size())
                 .timeout(CALL_TIMEOUT);
         SyncService service = settings.apply(builder).build();
@@ -110,14 +121,6 @@ public final class Nodes implements AutoCloseable {
     /** Returns a new counter topic with the initial value 0. */
     Topic<Counter> counters() {
         return uninitialised().withInitial(() -> Counter.ZERO);
-    }
-
-    /**
-     * Returns a new counter topic whose queued updates share one commit even on a busy machine. A commit waits only briefly for a
-     * function that needs another thread.
-     */
-    Topic<Counter> countersOfOneBatch() {
-        return counters().withFunctionsOnAnyThread();
     }
 
     /** Returns a new counter topic without an initial value. */
@@ -161,18 +164,13 @@ public final class Nodes implements AutoCloseable {
         return gate;
     }
 
-    /**
-     * Blocks the node's pipeline for the topic with a no-op update that waits at the returned gate. Later operations
-     * queue up until the gate opens.
-     */
-    <T> Gate occupy(SyncService node, Topic<T> topic) {
+    /** Blocks the keys, or else the single state, with a no-op update that waits at the returned gate. Later writes queue behind it. */
+    <T> Gate occupy(SyncService node, Topic<T> topic, String... keys) {
         Gate gate = gate();
         Together.start(
                 "occupant",
-                () -> node.optimisticUpdate(topic, state -> {
-                    gate.pass();
-                    return state;
-                }));
+                () -> node.map(topic)
+                        .updateAll(keys.length == 0 ? List.of("") : List.of(keys), entries -> gate.pass()));
         gate.awaitArrival();
         return gate;
     }

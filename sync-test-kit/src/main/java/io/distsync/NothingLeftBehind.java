@@ -96,8 +96,16 @@ public final class NothingLeftBehind implements BeforeEachCallback, AfterEachCal
 
     private final class WatchedBackend extends ForwardingSyncBackend {
 
+        private final boolean acceptsParts;
+
         WatchedBackend(SyncBackend backend) {
             super(backend);
+            acceptsParts = backend.acceptsParts();
+        }
+
+        @Override
+        public boolean acceptsParts() {
+            return acceptsParts;
         }
 
         @Override

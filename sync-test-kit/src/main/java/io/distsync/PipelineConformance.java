@@ -139,13 +139,14 @@ abstract class PipelineConformance {
     @Test
     @DisplayName("S25: the queued updates of a node share commits")
     void queuedUpdatesShareCommits() {
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         Topic<Counter> topic = nodes().counters();
-        Gate gate = nodes().occupy(node, topic);
+        held.hold(topic, "");
         List<CompletableFuture<Versioned<Counter>>> updates = IntStream.range(0, 100)
                 .mapToObj(i -> node.optimisticUpdateAsync(topic, state -> state.plus(1)))
                 .toList();
-        gate.open();
+        held.release(topic, "");
         updates.forEach(Nodes::join);
         List<Change> log = nodes().log(topic);
         long commits = log.stream().filter(Change::endsCommit).count();
@@ -156,18 +157,19 @@ abstract class PipelineConformance {
     @Test
     @DisplayName("S25: with conflation, batched updates share one revision and each applies once, in order")
     void conflatedUpdatesShareARevision() {
-        SyncService node = nodes().open();
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
         Topic<Counter> topic = nodes().counters().withConflation();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
             Recorder<Counter> listener = new Recorder<>();
             handle.onChange(Delivery.EVERY, listener);
-            Gate gate = nodes().occupy(node, topic);
+            held.hold(topic, "");
             List<CompletableFuture<Versioned<Counter>>> updates = IntStream.range(0, 100)
                     .mapToObj(i -> node.optimisticUpdateAsync(
                             topic, state -> state.plus(1).noting(i + ",")))
                     .toList();
-            gate.open();
+            held.release(topic, "");
             Versioned<Counter> last = join(updates.get(99));
             String allNotes = IntStream.range(0, 100).mapToObj(i -> i + ",").reduce("", String::concat);
             assertThat(last.value()).isEqualTo(new Counter(100, allNotes));
@@ -250,9 +252,10 @@ abstract class PipelineConformance {
     @Test
     @DisplayName("S26: outcomes that depend on an earlier update in the batch are recomputed after a conflict")
     void dependentOutcomesAreRecomputed() {
-        SyncService node = nodes().open();
-        Topic<Counter> topic = nodes().countersOfOneBatch();
-        Gate gate = nodes().occupy(node, topic);
+        HeldNode held = nodes().openHeld(builder -> builder);
+        SyncService node = held.service();
+        Topic<Counter> topic = nodes().counters();
+        held.hold(topic, "");
         AtomicInteger runs = new AtomicInteger();
         var incremented = node.optimisticUpdateAsync(topic, state -> state.plus(1));
         var noOp = node.optimisticUpdateAsync(topic, state -> state);
@@ -265,7 +268,7 @@ abstract class PipelineConformance {
             }
             return state.plus(10);
         });
-        gate.open();
+        held.release(topic, "");
         assertThat(join(throwing).value()).isEqualTo(Counter.of(111));
         assertThat(join(incremented).value()).isIn(Counter.of(1), Counter.of(101));
         assertThat(join(noOp)).isEqualTo(join(incremented));

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Tests operations that wait in the pipeline: interrupts, cancellation, deadlines and dependent actions. */
+/** Tests operations that wait in the node: interrupts, cancellation, deadlines and dependent actions. */
 abstract class QueueingConformance {
 
     abstract Nodes nodes();

@@ -50,7 +50,7 @@ abstract class SharedCommitConformance {
         SyncService node = nodes().open();
         Topic<Long> topic = longs(0);
         SyncMap<Long> map = node.map(topic);
-        Gate gate = nodes().occupy(node, topic);
+        Gate gate = nodes().occupy(node, topic, "sum");
         var commits = LongStream.rangeClosed(1, 64)
                 .mapToObj(i -> map.commitAsync(commit -> commit.add("sum", 1).put("key" + i, i)))
                 .toList();
@@ -75,7 +75,7 @@ abstract class SharedCommitConformance {
         Topic<Long> topic = longs(0);
         SyncMap<Long> map = node.map(topic);
         map.put("full", Long.MAX_VALUE);
-        Gate gate = nodes().occupy(node, topic);
+        Gate gate = nodes().occupy(node, topic, "sum");
         var before = map.commitAsync(commit -> commit.add("sum", 1));
         var conflict = map.commitAsync(
                 commit -> commit.expectExists("full").expectExists("none").add("sum", 100));
@@ -103,7 +103,7 @@ abstract class SharedCommitConformance {
             Random random = new Random(initial);
             List<Boolean> expected = new ArrayList<>();
             List<CompletableFuture<CommitOutcome<Long>>> outcomes = new ArrayList<>();
-            Gate gate = nodes().occupy(node, topic);
+            Gate gate = nodes().occupy(node, topic, "key0", "key1", "key2", "key3", "key4", "key5");
             for (int i = 0; i < 80; i++) {
                 outcomes.add(map.commitAsync(commit -> expected.add(buildAtRandom(commit, random, model, initial))));
             }

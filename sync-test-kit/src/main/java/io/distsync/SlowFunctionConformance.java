@@ -97,7 +97,8 @@ abstract class SlowFunctionConformance {
     }
 
     @Test
-    @DisplayName("S33: no call overtakes an asynchronous write that waits for a slow function")
+    @DisplayName(
+            "S33: the writes without a function of one thread keep their order behind a slow function, and other calls proceed")
     void asynchronousWriteIsNotOvertaken() {
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         Gate gate = nodes().gate();
@@ -105,17 +106,17 @@ abstract class SlowFunctionConformance {
         gate.awaitArrival();
         assertOtherKeyProceeds(map);
 
-        var follower = map.updateAsync("slow", value -> value.noting("b"));
-        var later = map.putAsync("other", Counter.of(1));
-        var blocking = queue(() -> map.update("third", value -> value.plus(1)));
+        var follower = map.putAsync("slow", new Counter(0, "put"));
+        var later = map.putAsync("third", Counter.of(1));
+        assertThat(join(map.updateAsync("fourth", value -> value.plus(1))).value())
+                .isEqualTo(Counter.of(1));
+        assertThat(later).isNotDone();
         gate.open();
 
-        assertThat(join(follower).value().note()).isEqualTo("ab");
         assertThat(List.of(
                         slow.result().version(),
                         join(follower).version(),
-                        join(later).version(),
-                        blocking.result().version()))
+                        join(later).version()))
                 .isSorted();
     }
 

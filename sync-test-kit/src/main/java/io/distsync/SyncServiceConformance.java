@@ -79,7 +79,7 @@ public abstract class SyncServiceConformance {
     }
 
     @Nested
-    @DisplayName("Update pipeline")
+    @DisplayName("Writes of one node")
     class Pipeline extends PipelineConformance {
         @Override
         Nodes nodes() {

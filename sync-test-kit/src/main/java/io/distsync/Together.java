@@ -48,7 +48,7 @@ public final class Together {
         return new Running<>(thread, task);
     }
 
-    /** Starts a thread, and waits until it is parked in a write. The number of pending writes is only an estimate while they move. */
+    /** Starts a thread, and waits until it is parked in a write. */
     static <R> Running<R> queue(Callable<R> call) {
         Running<R> caller = start("caller", call);
         eventually().until(() -> {
@@ -56,7 +56,8 @@ public final class Together {
             return stack.length > 0
                     && stack[0].getMethodName().equals("park")
                     && Arrays.stream(stack)
-                            .anyMatch(frame -> frame.getClassName().endsWith(".UpdatePipeline"));
+                            .anyMatch(frame -> frame.getClassName().endsWith(".TopicWrites")
+                                    && frame.getMethodName().equals("serve"));
         });
         return caller;
     }

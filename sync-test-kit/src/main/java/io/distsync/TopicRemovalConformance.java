@@ -147,8 +147,8 @@ abstract class TopicRemovalConformance {
     @DisplayName("S37: a removal follows the queued writes of its node, and can be repeated")
     void removalFollowsQueuedWrites() {
         assertThat(node.removeTopic(topic)).isFalse();
-        Gate gate = nodes().occupy(node, topic);
-        CompletableFuture<?> queued = node.map(topic).putAsync("a", Counter.of(1));
+        Gate gate = nodes().occupy(node, topic, "a");
+        CompletableFuture<?> queued = node.map(topic).updateAsync("a", any -> Counter.of(1));
 
         CompletableFuture<Boolean> removal = node.removeTopicAsync(topic);
         gate.open();

@@ -80,17 +80,18 @@ abstract class TracingConformance {
     @DisplayName("F25: each update in a batch keeps its own headers")
     void batchedUpdatesKeepTheirHeaders() {
         TracingRecorder tracing = new TracingRecorder();
-        SyncService node = nodes().open(builder -> builder.tracing(tracing));
-        Topic<Counter> topic = nodes().countersOfOneBatch();
+        HeldNode held = nodes().openHeld(builder -> builder.tracing(tracing));
+        SyncService node = held.service();
+        Topic<Counter> topic = nodes().counters();
         try (DistributedSync<Counter> handle = node.sync(topic)) {
             awaitCurrent(handle);
             handle.onChange(Delivery.EVERY, new Recorder<>());
-            Gate gate = nodes().occupy(node, topic); // traced as call-1
+            held.hold(topic, ""); // traced as call-1
             List<CompletableFuture<Versioned<Counter>>> updates = List.of(
                     node.optimisticUpdateAsync(topic, state -> state.plus(1)),
                     node.optimisticUpdateAsync(topic, state -> state),
                     node.optimisticUpdateAsync(topic, state -> state.plus(1)));
-            gate.open();
+            held.release(topic, "");
             updates.forEach(Nodes::join);
 
             eventually()

@@ -3,6 +3,7 @@ package io.distsync.backend;
 import io.distsync.internal.text.TokenFormat;
 import io.distsync.version.Version;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The reply of the store to a commit. */
@@ -36,6 +37,26 @@ public sealed interface CommitResult {
 
         public Conflict {
             failed = List.copyOf(failed);
+        }
+    }
+
+    /**
+     * The store has skipped the {@linkplain Commit#parts() parts} with a failed check, and has applied the others.
+     *
+     * @param applied the result of the commit {@linkplain Commit#without without} the skipped parts
+     * @param skipped the skipped parts, which may be all
+     * @param failed every failed check, or none if an earlier attempt has applied the other parts
+     */
+    record Partial(Committed applied, Set<Integer> skipped, List<FailedCheck> failed) implements CommitResult {
+
+        public Partial {
+            skipped = Set.copyOf(skipped);
+            failed = List.copyOf(failed);
+        }
+
+        @Override
+        public Version head() {
+            return applied.head();
         }
     }
 

@@ -66,7 +66,7 @@
  *   <li>If the log was trimmed, lost or dropped beyond {@link Commit#known()}, it returns {@link CommitResult.TooOld}.
  *   <li>It adopts the options of the commit, and expires the overdue entries that the commit names.
  *   <li>It evaluates every check. If any check fails, it returns a {@link CommitResult.Conflict} with all failed checks and
- *       the selection.
+ *       the selection. A backend that honours {@linkplain Commit#parts() parts} instead continues without the failed ones.
  *   <li>It rejects the commit if a {@link Mutation.Add} would fail. Otherwise it raises each checked fence to its token.
  *   <li>It applies the mutations in order. Each causes one change with the next revision, except for the deletion of an
  *       absent key.

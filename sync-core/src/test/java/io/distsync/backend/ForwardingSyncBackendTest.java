@@ -37,7 +37,7 @@ class ForwardingSyncBackendTest {
 
     static Stream<Method> methods() {
         return Stream.of(SyncBackend.class.getMethods())
-                .filter(method -> !method.getName().equals("readKeys"));
+                .filter(method -> !List.of("readKeys", "acceptsParts").contains(method.getName()));
     }
 
     @ParameterizedTest

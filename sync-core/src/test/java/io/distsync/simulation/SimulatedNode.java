@@ -43,7 +43,7 @@ public final class SimulatedNode {
                 process,
                 process.threads(),
                 new ServiceContext.Settings(
-                        world.timeout, Duration.ZERO, 1_000, world.sizes.listenerBuffer(), retention, false));
+                        world.timeout, Duration.ZERO, 1_000, world.sizes.listenerBuffer(), retention));
     }
 
     public void kill() {

@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -29,7 +29,10 @@ public final class Timeline implements TimeSource {
 
     private static final long START_MILLIS = 1_700_000_000_000L;
     private static final int MAX_EVENTS_PER_SECOND = 500_000;
-    private static final Executor THREADS = Executors.newCachedThreadPool(new DaemonThreads().named("simulation"));
+    private static final ThreadFactory FACTORY = new DaemonThreads().named("simulation");
+
+    /** The writes of one thread keep their order, so a run would depend on the thread that a pool reuses. */
+    private static final Executor THREADS = task -> FACTORY.newThread(task).start();
 
     private record Event(long dueNanos, long order, Runnable task) implements Comparable<Event> {
 

@@ -102,14 +102,14 @@ class HolderFunctionsTest {
     }
 
     @Test
-    @DisplayName("L24: other updates of the map cost a holder no further read once the feed has caught up")
+    @DisplayName("L24: updates of a few other keys cost a holder no further read")
     void otherUpdatesCauseNoFurtherRead() {
         start(true);
 
         underLock("lock", () -> {
             assertThat(inputs("key")).containsExactly(2);
             remote.releaseFeed();
-            displaceRememberedEntries();
+            OTHER_KEYS.subList(0, 200).forEach(key -> map.put(key, 0));
             assertThat(inputs("key")).containsExactly(3);
             return true;
         });

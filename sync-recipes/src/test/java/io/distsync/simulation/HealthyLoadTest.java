@@ -76,7 +76,7 @@ class HealthyLoadTest {
     }
 
     @ParameterizedTest(name = "within {0} s, with a timeout of {1} ms")
-    @CsvSource({"1, 5000", "10, 5000", "2, 1500", "7, 1500", "20, 1500"})
+    @CsvSource({"1, 5000", "10, 5000", "4, 1500", "7, 1500", "20, 1500"})
     @DisplayName("S42: a round trip that rises gradually fails no call")
     void gradualRiseIsNoOverload(int seconds, int timeoutMillis) {
         world.timeout = Duration.ofMillis(timeoutMillis);

@@ -42,6 +42,10 @@ public abstract class SyncBackendConformance {
     class Commits extends CommitCases {}
 
     @Nested
+    @DisplayName("Parts of a commit")
+    class Parts extends PartCases {}
+
+    @Nested
     @DisplayName("Additions and sequential keys")
     class Additions extends AdditionCases {}
 

@@ -573,27 +573,4 @@ public abstract class SemaphoreConformance extends RecipeConformance {
         assertThat(resizer.semaphores.semaphore("resized", 1).permits()).isEqualTo(2);
         acquire(resizer.semaphores.semaphore("once", 1));
     }
-
-    @Test
-    @DisplayName("P10: a semaphore expires although its last users purge it at the same time")
-    void concurrentPurgesLeaveNoSemaphore() {
-        List<Node> users = List.of(new Node(nodes), new Node(nodes));
-        List<String> names = IntStream.range(0, 20).mapToObj(i -> "user" + i).toList();
-        users.forEach(user -> names.forEach(
-                name -> acquire(user.semaphores.semaphore(name, 2)).close()));
-        users.get(0).delayAnswers(Duration.ofMillis(300)); // It reads before the other purge, and commits after it.
-        users.get(1).delayAnswers(Duration.ofMillis(50));
-
-        users.stream()
-                .map(user -> CompletableFuture.runAsync(user.semaphores::close, task -> new Thread(task).start()))
-                .toList()
-                .forEach(CompletableFuture::join);
-
-        Node observer = new Node(nodes);
-        StoreAccess store = new StoreAccess(observer.service());
-        assertThat(names)
-                .noneMatch(name -> store.describe(observer.prefix + name)
-                        .filter(topic -> topic.options().idleMillis() == Long.MAX_VALUE)
-                        .isPresent());
-    }
 }

@@ -47,6 +47,7 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
      * the event loop of a client does. It runs tasks with equal delays in order, which keeps the order of each feed.
      */
 
+    private final boolean acceptsParts;
     private final Duration replyDelay;
     private final Duration feedDelay;
     private final Scheduler scheduler;
@@ -61,6 +62,7 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
 
     SimulatedConnection(SyncBackend store, Duration delay, Scheduler scheduler) {
         super(store);
+        this.acceptsParts = store.acceptsParts();
         this.replyDelay = delay;
         this.feedDelay = delay.multipliedBy(2);
         this.scheduler = scheduler;
@@ -74,6 +76,11 @@ public final class SimulatedConnection extends ForwardingSyncBackend {
     @Override
     public CompletionStage<Page> readKeys(String topic, Selection selection) {
         return read(topic, selection);
+    }
+
+    @Override
+    public boolean acceptsParts() {
+        return acceptsParts;
     }
 
     @Override

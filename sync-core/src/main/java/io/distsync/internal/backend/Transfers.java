@@ -28,7 +28,8 @@ public final class Transfers {
                 commit.mutations().stream().map(Transfers::mutation).toList(),
                 commit.selection(),
                 commit.options(),
-                commit.headers());
+                commit.headers(),
+                commit.parts());
     }
 
     static CommitResult result(CommitResult result) {
@@ -43,6 +44,12 @@ public final class Transfers {
             List<FailedCheck> failed =
                     conflict.failed().stream().map(Transfers::check).toList();
             return new CommitResult.Conflict(conflict.head(), failed, page(conflict.selected()));
+        }
+        if (result instanceof CommitResult.Partial partial) {
+            List<FailedCheck> failed =
+                    partial.failed().stream().map(Transfers::check).toList();
+            return new CommitResult.Partial(
+                    (CommitResult.Committed) result(partial.applied()), partial.skipped(), failed);
         }
         return result;
     }

@@ -23,7 +23,7 @@ public final class CachedValues {
     /** The shares that have grown least recently come first. */
     private final Set<Share> shares = new LinkedHashSet<>();
 
-    private long bytes;
+    private volatile long bytes;
 
     public CachedValues(MemoryBudget budget) {
         this.budget = budget;
@@ -36,18 +36,19 @@ public final class CachedValues {
 
     private synchronized List<Share> resize(Share share, long size) {
         List<Share> revoked = new ArrayList<>(0);
-        bytes += size - share.granted;
+        long total = bytes + size - share.granted;
         share.granted = size;
         shares.remove(share);
         for (Iterator<Share> oldest = shares.iterator();
-                oldest.hasNext() && bytes > budget.viewLimit() / SHARE_OF_VIEW_LIMIT;
+                oldest.hasNext() && total > budget.viewLimit() / SHARE_OF_VIEW_LIMIT;
                 oldest.remove()) {
             Share other = oldest.next();
-            bytes -= other.granted;
+            total -= other.granted;
             other.granted = 0;
             other.isRevoked = true;
             revoked.add(other);
         }
+        bytes = total;
         if (size > 0) {
             shares.add(share);
         }
@@ -63,6 +64,12 @@ public final class CachedValues {
 
         private Share(Runnable onRevoked) {
             this.onRevoked = new WeakReference<>(onRevoked);
+        }
+
+        /** Returns whether a cache of this size leaves a quarter of the room free, so that it displaces no other. */
+        public boolean hasSpareRoom(long size) {
+            return size <= granted
+                    || bytes - granted + size + size / 4 <= budget.viewLimit() / SHARE_OF_VIEW_LIMIT / 4 * 3;
         }
 
         /** Makes room for a cache of this size. Returns {@code false} if the cache must drop its entries instead. */

@@ -35,6 +35,6 @@ public final class SpanOutcomes {
         if (reply instanceof CommitResult.Committed) {
             return "committed";
         }
-        return reply instanceof CommitResult.Conflict ? "conflict" : "too_old";
+        return reply instanceof CommitResult.TooOld ? "too_old" : "conflict";
     }
 }

@@ -12,7 +12,6 @@ import io.distsync.backend.StagingArea;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.codec.ExactFormat;
 import io.distsync.internal.codec.RoundTrips;
-import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.LockedTopics;
 import io.distsync.internal.concurrent.TransactionWatch;
 import io.distsync.internal.context.PropagatedHeaders;
@@ -152,11 +151,6 @@ public final class RawTopic {
     /** Returns the deadline of an operation that starts now, on the clock of {@link #time()}. */
     public long deadlineNanos() {
         return context.deadlineNanos();
-    }
-
-    /** Returns the yielding for callers that wait for the recipe's own batches. */
-    public AdaptiveYield newYield() {
-        return context.settings().newYield();
     }
 
     /** Returns the service's clock. */

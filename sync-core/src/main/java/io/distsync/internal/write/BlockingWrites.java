@@ -1,5 +1,6 @@
 package io.distsync.internal.write;
 
+import io.distsync.internal.call.TopicClient;
 import io.distsync.internal.concurrent.EventLoops;
 import io.distsync.internal.log.LogEvent;
 import org.slf4j.Logger;
@@ -12,7 +13,7 @@ final class BlockingWrites {
 
     private BlockingWrites() {}
 
-    static void check(WriteOperation<?, ?> write) {
+    static void check(Write<?> write) {
         TopicClient<?> client = write.client();
         Thread thread = Thread.currentThread();
         if (client.isRemote()
@@ -29,8 +30,8 @@ final class BlockingWrites {
         }
     }
 
-    private static String asynchronousForm(WriteOperation<?, ?> write) {
-        return switch (write.spanName()) {
+    private static String asynchronousForm(Write<?> write) {
+        return switch (write.spanName) {
             case "update" -> "updateAsync, computeAsync or optimisticUpdateAsync";
             case "send" -> "putAsync or sendAsync";
             case "delete" -> "removeAsync or deleteAsync";

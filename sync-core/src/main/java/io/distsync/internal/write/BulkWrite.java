@@ -5,11 +5,14 @@ import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
-import io.distsync.backend.Selection;
 import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.backend.LeaseChoice;
+import io.distsync.internal.call.EntryPages;
+import io.distsync.internal.call.LocalWrites;
+import io.distsync.internal.call.TopicClient;
+import io.distsync.internal.call.TopicReads;
 import io.distsync.internal.context.EntryCursor;
 import io.distsync.internal.message.Text;
 import io.distsync.internal.value.MutableValueException;
@@ -32,14 +35,14 @@ public final class BulkWrite<T> {
     private static final String REPEAT = ", so repeat the call";
 
     private final TopicClient<T> client;
-    private final UpdatePipeline<T> pipeline;
+    private final TopicWrites topicWrites;
     private final Pieces<T> pieces;
 
-    BulkWrite(TopicClient<T> client, UpdatePipeline<T> pipeline) {
+    BulkWrite(TopicClient<T> client, TopicWrites topicWrites) {
         client.requireOpen();
         this.client = client;
-        this.pipeline = pipeline;
-        this.pieces = new Pieces<>(client, pipeline);
+        this.topicWrites = topicWrites;
+        this.pieces = new Pieces<>(client, topicWrites);
     }
 
     // --- given entries ----------------------------------------------------------------------------------------------
@@ -65,17 +68,18 @@ public final class BulkWrite<T> {
             group.forEach((key, value) -> pieces.add(Mutation.put(key, payload(key, value), lease.onCreate())));
             return;
         }
-        Set<String> existing = PageRead.keys(client, Selection.keys(List.copyOf(group.keySet()))).entries().stream()
-                .map(Entry::key)
-                .collect(Collectors.toSet());
+        Set<String> existing = new TopicReads<>(client)
+                .entriesOf(List.copyOf(group.keySet()), false).stream()
+                        .map(Entry::key)
+                        .collect(Collectors.toSet());
         group.forEach((key, value) -> pieces.add(
                 existing.contains(key) ? Check.exists(key) : Check.absent(key),
                 Mutation.put(key, payload(key, value), existing.contains(key) ? lease.onReplace() : lease.onCreate()),
                 null));
         pieces.flush();
-        pieces.resolveConflicts(
-                key -> pipeline.run(new Operations.Send<>(client, key, Objects.requireNonNull(group.get(key)), lease))
-                        .present());
+        pieces.resolveConflicts(key -> topicWrites
+                .run(new ValueWrite.Put<>(client, key, Objects.requireNonNull(group.get(key)), lease, true))
+                .present());
     }
 
     /** Writes the differences between the stored entries and the table. It needs a reference and a bit for each row. */

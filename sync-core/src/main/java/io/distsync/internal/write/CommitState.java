@@ -10,7 +10,7 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 
 /**
- * The state of a {@link CommitAttempt}, with its transitions as pure functions.
+ * The state of a commit, with its transitions as pure functions.
  *
  * <p>The transitions keep one invariant: the state returns to {@link #UNSENT} only if the store can never apply the previous
  * commit. No operation is therefore applied twice.
@@ -34,10 +34,6 @@ enum CommitState {
 
     /** Final: the attempt ended without learning the outcome. */
     ABANDONED;
-
-    boolean isFinal() {
-        return this == COMMITTED || this == REJECTED || this == ABANDONED;
-    }
 
     /** Returns the state after the store has replied to the commit. */
     CommitState afterReply(CommitResult reply) {

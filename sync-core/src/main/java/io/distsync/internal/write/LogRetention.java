@@ -5,6 +5,7 @@ import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
 import io.distsync.backend.TopicOptions;
 import io.distsync.internal.backend.HeldForm;
+import io.distsync.internal.call.TopicClient;
 import io.distsync.internal.value.Weight;
 import io.distsync.version.Limits;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shortens the log of a topic with large values, unless the application has set a retention. A moving mean of samples decides.
- * Only the combiner uses this class.
+ * Only steps use this class.
  */
 final class LogRetention {
 

@@ -72,38 +72,30 @@ final class NamedEntries<V> extends AbstractMap<String, V> {
 
             @Override
             public Iterator<Map.Entry<String, V>> iterator() {
-                return new Entries(values.entrySet().iterator());
+                Iterator<Map.Entry<String, V>> all = values.entrySet().iterator();
+                return new Iterator<>() {
+                    @Override
+                    public boolean hasNext() {
+                        return all.hasNext();
+                    }
+
+                    @Override
+                    public Map.Entry<String, V> next() {
+                        return new SimpleEntry<>(all.next()) {
+                            @Override
+                            public V setValue(V value) {
+                                put(getKey(), value);
+                                return super.setValue(value);
+                            }
+                        };
+                    }
+
+                    @Override
+                    public void remove() {
+                        all.remove();
+                    }
+                };
             }
         };
-    }
-
-    private final class Entries implements Iterator<Map.Entry<String, V>> {
-
-        private final Iterator<Map.Entry<String, V>> all;
-
-        Entries(Iterator<Map.Entry<String, V>> all) {
-            this.all = all;
-        }
-
-        @Override
-        public boolean hasNext() {
-            return all.hasNext();
-        }
-
-        @Override
-        public Map.Entry<String, V> next() {
-            return new SimpleEntry<>(all.next()) {
-                @Override
-                public V setValue(V value) {
-                    put(getKey(), value);
-                    return super.setValue(value);
-                }
-            };
-        }
-
-        @Override
-        public void remove() {
-            all.remove();
-        }
     }
 }

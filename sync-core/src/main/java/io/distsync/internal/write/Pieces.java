@@ -4,8 +4,10 @@ import io.distsync.CommitOutcome;
 import io.distsync.backend.Check;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
-import io.distsync.backend.Selection;
 import io.distsync.error.OutcomeUnknownException;
+import io.distsync.internal.call.CommitSize;
+import io.distsync.internal.call.TopicClient;
+import io.distsync.internal.context.Budget;
 import io.distsync.version.Limits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +32,7 @@ final class Pieces<T> {
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final TopicClient<T> client;
-    private final UpdatePipeline<T> pipeline;
+    private final TopicWrites writes;
     private final long maxBytes;
     private final Deque<String> conflicts = new ArrayDeque<>();
     private List<Step> piece = new ArrayList<>();
@@ -39,9 +41,9 @@ final class Pieces<T> {
     private long flushedAt;
     private @Nullable RuntimeException failure;
 
-    Pieces(TopicClient<T> client, UpdatePipeline<T> pipeline) {
+    Pieces(TopicClient<T> client, TopicWrites writes) {
         this.client = client;
-        this.pipeline = pipeline;
+        this.writes = writes;
         this.maxBytes =
                 Math.min(CommitSize.PIECE_BYTES, client.format().limits().maxPayloadBytes());
         this.flushedAt = client.context().time().nanos();
@@ -53,7 +55,7 @@ final class Pieces<T> {
 
     /** @param checked the stored value, which counts because a conflict returns it */
     void add(@Nullable Check check, Mutation mutation, @Nullable Payload checked) {
-        long size = Math.max(FunctionMemory.sizeOf(mutation.payload()), FunctionMemory.sizeOf(checked));
+        long size = Math.max(Budget.sizeOf(mutation.payload()), Budget.sizeOf(checked));
         if (piece.size() == Limits.MAX_MUTATIONS || bytes + size > maxBytes) {
             flush();
         }
@@ -90,9 +92,9 @@ final class Pieces<T> {
         List<Mutation> mutations = steps.stream().map(Step::mutation).toList();
         List<Check> checks =
                 steps.stream().map(Step::check).filter(Objects::nonNull).toList();
-        CommitOperation<T> commit = new CommitOperation<>(client, checks, mutations, Selection.none());
+        ExplicitWrite<T> commit = ExplicitWrite.of(client, checks, mutations);
         commit.decodesEntries = false;
-        if (!(pipeline.run(commit) instanceof CommitOutcome.Conflict<T> conflict)) {
+        if (!(writes.run(commit) instanceof CommitOutcome.Conflict<T> conflict)) {
             changes += commit.changeCount();
             return List.of();
         }
@@ -100,9 +102,7 @@ final class Pieces<T> {
                 conflict.failed().stream().map(CommitOutcome.Failed::check).collect(Collectors.toSet());
         List<Step> rest = new ArrayList<>();
         for (Step step : steps) {
-            var unused = failed.contains(step.check())
-                    ? conflicts.add(CommitOperation.keyOf(step.mutation()))
-                    : rest.add(step);
+            var unused = failed.contains(step.check()) ? conflicts.add(Plan.keyOf(step.mutation())) : rest.add(step);
         }
         return rest;
     }

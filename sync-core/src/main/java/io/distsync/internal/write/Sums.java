@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,18 +35,21 @@ final class Sums<T> {
     private static final BigDecimal MAX_SUM = BigDecimal.valueOf((1L << 53) - 1);
 
     private final TopicFormat<T> format;
-    private final boolean holdsEverySum;
+
+    /** Is {@code null} until the first addition. */
+    private volatile @Nullable Boolean holdsEverySum;
 
     Sums(TopicFormat<T> format) {
         this.format = format;
-        this.holdsEverySum = HOLD_EVERY_SUM.stream().anyMatch(format.topic().type()::equals) && keepsPlainDigits();
     }
 
     private boolean keepsPlainDigits() {
         try {
-            return Stream.of(1L, Long.MAX_VALUE)
-                    .map(Payload::ofInteger)
-                    .allMatch(digits -> Arrays.equals(format.encode(format.decode(digits.bytes())), digits.bytes()));
+            return HOLD_EVERY_SUM.stream().anyMatch(format.topic().type()::equals)
+                    && Stream.of(1L, Long.MAX_VALUE)
+                            .map(Payload::ofInteger)
+                            .allMatch(digits ->
+                                    Arrays.equals(format.encode(format.decode(digits.bytes())), digits.bytes()));
         } catch (RuntimeException e) {
             return false;
         }
@@ -57,6 +61,8 @@ final class Sums<T> {
      * @throws IllegalArgumentException if the type takes no numbers
      */
     List<String> keysToRead(List<Check> checks, List<Mutation> mutations) {
+        boolean holdsEverySum = Objects.requireNonNullElseGet(this.holdsEverySum, this::keepsPlainDigits);
+        this.holdsEverySum = holdsEverySum;
         boolean startsAtZero = holdsEverySum && startsAtZero();
         Set<String> keys = new LinkedHashSet<>();
         for (Mutation mutation : mutations) {

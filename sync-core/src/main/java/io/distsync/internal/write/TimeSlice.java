@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Decides whether a node keeps its turn for a further commit. A hand-over costs more than a commit, so a node that writes without
- * a pause keeps the turn for a few milliseconds. Only the combiner uses this class.
+ * a pause keeps the turn for a few milliseconds. Only steps use this class.
  */
 final class TimeSlice {
 

@@ -10,6 +10,10 @@ import io.distsync.backend.Selection;
 import io.distsync.backend.StoreAdmin;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.call.Operation;
+import io.distsync.internal.call.ReadOperation;
+import io.distsync.internal.call.TopicClient;
+import io.distsync.internal.concurrent.Futures;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.time.Duration;
@@ -18,12 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes a topic: deletes its entries in ordinary commits, and then {@linkplain StoreAdmin#purge purges} the empty topic
  * (ADR 0046). Each step is an operation with a timeout of its own, because a large map needs many steps.
  */
-final class TopicRemoval<T> extends Operation<T, Boolean> {
+final class TopicRemoval extends Operation<Boolean> {
 
     /* Threads. Steps never overlap, and the future of each step publishes the fields to the next one. */
 
@@ -33,16 +38,16 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
     private static final Duration NO_TIMEOUT = Duration.ofDays(365);
     private static final int MAX_ROUNDS = 20;
 
-    private final UpdatePipeline<T> pipeline;
+    private final TopicWrites writes;
 
     private Supplier<CompletableFuture<?>> next = this::requireSupport;
     private boolean begun;
     private boolean existed;
     private int rounds;
 
-    TopicRemoval(TopicClient<T> client, UpdatePipeline<T> pipeline) {
+    TopicRemoval(TopicClient<?> client, TopicWrites writes) {
         super(client);
-        this.pipeline = pipeline;
+        this.writes = writes;
         client.requireOpen();
         client.requireNotHeld(List.of());
     }
@@ -51,7 +56,7 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
     boolean run() {
         markBlocking();
         advance();
-        return result();
+        return await();
     }
 
     CompletableFuture<Boolean> start() {
@@ -66,7 +71,7 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
                 CompletableFuture<?> step = next.get();
                 if (!step.isDone()) {
                     var unused = step.thenRun(this::advance).exceptionally(failure -> {
-                        onFailure(unwrap(failure));
+                        onFailure(Futures.unwrap(failure));
                         return null;
                     });
                     return;
@@ -74,7 +79,7 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
                 step.join();
             }
         } catch (RuntimeException e) {
-            onFailure(unwrap(e));
+            onFailure(Futures.unwrap(e));
         }
     }
 
@@ -83,21 +88,25 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
         return purge(Version.ABSENT).thenRun(() -> next = this::deleteState);
     }
 
-    /** The commit also puts the removal behind the writes that this node has already queued. */
+    /** The commit fails at once inside an update function of this topic, which the wait for the earlier writes would not. */
     private CompletableFuture<?> deleteState() {
-        return markSent() ? delete(List.of("")) : completedFuture(null);
+        return markSent() ? delete(List.of("")).thenRun(() -> next = this::awaitEarlierWrites) : completedFuture(null);
+    }
+
+    private CompletableFuture<?> awaitEarlierWrites() {
+        return send(writes::whenDrained).thenRun(() -> next = this::readPage);
     }
 
     private CompletableFuture<?> delete(List<String> keys) {
-        CommitOperation<T> commit = new CommitOperation<>(
-                client(), List.of(), keys.stream().map(Mutation::delete).toList(), Selection.none());
-        return (isBlocking() ? completedFuture(pipeline.run(commit)) : pipeline.start(commit, null))
-                .thenAccept(outcome -> {
-                    begun = true;
-                    existed |= ((CommitOutcome.Committed<T>) outcome)
-                            .written().stream().anyMatch(CommitOutcome.Written::effective);
-                    next = this::readPage;
-                });
+        ExplicitWrite<?> commit = ExplicitWrite.of(
+                client(), List.of(), keys.stream().map(Mutation::delete).toList());
+        CompletableFuture<?> deleted = isBlocking() ? completedFuture(writes.run(commit)) : writes.start(commit, null);
+        return deleted.thenAccept(outcome -> {
+            begun = true;
+            existed |= ((CommitOutcome.Committed<?>) outcome)
+                    .written().stream().anyMatch(CommitOutcome.Written::effective);
+            next = this::readPage;
+        });
     }
 
     private CompletableFuture<?> readPage() {
@@ -105,8 +114,7 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
         Supplier<CompletionStage<Page>> read =
                 () -> client().readKeys(first) // Only a read expires the entries whose leases have ended.
                         .thenCompose(keys -> keys.entries().isEmpty() ? client().read(first) : completedFuture(keys));
-        return send(new ReadOperation<>(client(), read, Function.<Page>identity()))
-                .thenCompose(this::onPage);
+        return send(read).thenCompose(this::onPage);
     }
 
     private CompletableFuture<?> onPage(Page page) {
@@ -121,43 +129,34 @@ final class TopicRemoval<T> extends Operation<T, Boolean> {
         }
         return purge(page.head()).thenAccept(purged -> {
             if (purged || page.head().isAbsent()) {
+                writes.forgetEntries();
                 succeed(existed);
             }
         });
     }
 
     private CompletableFuture<Boolean> purge(Version head) {
-        StoreAdmin admin = client().context()
-                .backend()
-                .admin()
-                .orElseThrow(
-                        () -> new RejectedException(
-                                "topic '" + client().givenName()
-                                        + "' cannot be removed, because the backend has no StoreAdmin; a wrapper must forward admin() or unwrap()"));
-        return send(new ReadOperation<>(
-                client(), () -> admin.purge(format().topic().name(), head, IDLE.toMillis()), purged -> purged));
+        String topic = client().format().topic().name();
+        StoreAdmin admin = client().context().backend().admin().orElse(null);
+        if (admin == null) {
+            throw new RejectedException(
+                    "topic '" + client().givenName()
+                            + "' cannot be removed, because the backend has no StoreAdmin; a wrapper must forward admin() or unwrap()");
+        }
+        return send(() -> admin.purge(topic, head, IDLE.toMillis()));
     }
 
-    private <R> CompletableFuture<R> send(ReadOperation<T, ?, R> request) {
+    private <R> CompletableFuture<R> send(Supplier<CompletionStage<R>> call) {
+        ReadOperation<R, R> request = new ReadOperation<>(client(), call, Function.identity());
         return isBlocking() ? completedFuture(request.run()) : request.start(null);
     }
 
     private void onFailure(Throwable failure) {
-        fail(
-                begun
-                        ? new OutcomeUnknownException(
-                                "topic '" + client().givenName() + "' may be partly removed, so remove it again: "
-                                        + failure.getMessage(),
-                                failure)
-                        : failure);
+        String partly = "topic '" + client().givenName() + "' may be partly removed, so remove it again: ";
+        fail(begun ? new OutcomeUnknownException(partly + failure.getMessage(), failure) : failure);
     }
 
     /** The step that has failed is already counted. */
     @Override
-    void onDone() {}
-
-    @Override
-    void scheduleWakeUp() {
-        wakeCaller();
-    }
+    protected void onEnd(@Nullable Boolean result, @Nullable Throwable failure) {}
 }

@@ -25,7 +25,7 @@ record UpdateRun<T>(T result, @Nullable Payload changed) {
         return Objects.requireNonNull(orRemoval(format, key, stored, function));
     }
 
-    /** Applies a function as {@link #of} does, and returns {@code null} if the function does. */
+    /** Works like {@link #of}, but the function may return {@code null}. Repeats it on a copy if it modifies an immutable value. */
     static <T> @Nullable UpdateRun<T> orRemoval(
             TopicFormat<T> format, String key, @Nullable Payload stored, Function<T, ? extends @Nullable T> function) {
         T before = format.startingValue(key, stored);

@@ -45,7 +45,7 @@ class RedisAclTest extends DurableRedisTestCase {
             ~shop:kv:{*} ~shop:kv:{*}:wait ~shop:stream:{*} ~shop:req:{*} ~shop:old:{*} ~shop:lease:{*} ~shop:keys:{*}
             ~shop:turns:{*} ~shop:due ~shop:expiring ~shop:floor ~shop:slots ~shop:outbox ~shop:outbox:saved
             ~shop:outbox:records &shop:* +ping +info +time +eval +evalsha +subscribe +unsubscribe +publish +pubsub
-            +exists +type +unlink +rename +pexpire +get +set +strlen +hget +hmget +hset +hsetnx +hdel +xadd +xlen
+            +exists +type +unlink +rename +pexpire +get +set +strlen +hget +hmget +hset +hdel +xadd +xlen
             +xrange +xrevrange +xtrim +zadd +zcard +zscore +zrem +zrange +zrangebylex +zrevrangebylex +zrangebyscore
             +zremrangebyrank""";
 

@@ -132,7 +132,7 @@ class RedisCommonScriptsTest extends RedisTestCase {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void updateScriptMatchesTheGeneralScript(long seed) {
+    void putScriptMatchesTheGeneralScript(long seed) {
         Random random = new Random(seed);
         TopicOptions options =
                 TopicOptions.defaults().withRetention(seed == 1 ? Retention.everything() : Retention.changes(256));
@@ -158,7 +158,9 @@ class RedisCommonScriptsTest extends RedisTestCase {
     private void reopenCountingUpdates() {
         fast.close();
         fast = open(
-                FAST, script -> script.replace("\nreturn 'C'", "\nredis.call('INCR', '" + DECIDED + "') return 'C'"));
+                FAST,
+                script -> script.replace(
+                        "\nfields[2] = version", "\nredis.call('INCR', '" + DECIDED + "') fields[2] = version"));
     }
 
     /** Returns an update of the single state, or sometimes a write that invalidates the assumption of the next one. */

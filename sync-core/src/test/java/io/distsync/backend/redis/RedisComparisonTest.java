@@ -86,10 +86,10 @@ class RedisComparisonTest extends RedisTestCase {
             sender.compareStoredData();
         });
 
-        assertThat(kinds).contains("Committed", "Conflict", ReferenceTopic.REJECTED, "EXPIRED", "DELETE", "WRITE");
+        assertThat(kinds)
+                .contains("Committed", "Conflict", "Partial", ReferenceTopic.REJECTED, "EXPIRED", "DELETE", "WRITE");
         assertThat(strings("SMEMBERS", REPLIES))
                 .contains("COMMIT C", "COMMIT X", "COMMIT R")
-                .contains("UPDATE C", "UPDATE X", "UPDATE G")
                 .contains("PUT C", "PUT X", "PUT G")
                 .contains("QUEUE C", "QUEUE G", "APPEND C", "APPEND G");
     }
@@ -109,21 +109,12 @@ class RedisComparisonTest extends RedisTestCase {
             senders.forEach(Sender::compareStoredData);
         });
 
-        assertThat(strings("SMEMBERS", REPLIES))
-                .contains("grouped UPDATE C", "grouped UPDATE X", "grouped UPDATE G")
-                .contains("grouped PUT C", "grouped PUT X", "grouped PUT G");
+        assertThat(strings("SMEMBERS", REPLIES)).contains("grouped PUT C", "grouped PUT X", "grouped PUT G");
     }
 
     /** Makes a commit script record its name with the first letter of each reply. */
     private static String recordingReplies(Kind kind, String script) {
-        int put = script.indexOf("local put =");
-        return kind == Kind.GROUP
-                ? recordingReplies("grouped UPDATE", script.substring(0, put))
-                        + recordingReplies("grouped PUT", script.substring(put))
-                : recordingReplies(kind.name(), script);
-    }
-
-    private static String recordingReplies(String name, String script) {
+        String name = kind == Kind.GROUP ? "grouped PUT" : kind.name();
         String call = "local reply = commit()";
         return script.replace(
                 call,
@@ -167,8 +158,10 @@ class RedisComparisonTest extends RedisTestCase {
                                 commits::updateEntry,
                                 commits::puts,
                                 commits::queue,
-                                commits::append)
-                        .get(random.below(6));
+                                commits::append,
+                                () -> commits.inParts(commits.commit()),
+                                () -> commits.inParts(commits.puts()))
+                        .get(random.below(8));
             }
             Commit commit = !sent.isEmpty() && random.below(8) == 0 ? sent.get(random.below(sent.size())) : shape.get();
             sent.add(commit);

@@ -21,6 +21,7 @@ import io.distsync.backend.TopicOptions;
 import io.distsync.backend.Turns;
 import io.distsync.backend.Turns.Place;
 import io.distsync.backend.redis.internal.script.FastPath;
+import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.time.Scheduler;
@@ -71,6 +72,9 @@ class RedisTurnsTest extends RedisTestCase {
                 .rewriteScripts(RedisFixture::onTestClock)
                 .build();
         turns = backend.turns().orElseThrow();
+        // With credentials, Lettuce can announce a connection before it accepts commands. The backend then connects
+        // again.
+        eventually().ignoreException(BackendUnavailableException.class).untilAsserted(() -> read("a"));
         commit(9, Mutation.put("a", ONE), Mutation.put("b", ONE), Mutation.put("c", ONE), Mutation.put("", ONE));
         Place first = place(9, "first");
         answer(turns.request(first)); // subscribes to the channel of the node
@@ -112,7 +116,6 @@ class RedisTurnsTest extends RedisTestCase {
         Mutation sequential = Mutation.putSequential("q/", ONE, LeaseRule.none());
         Mutation leased = Mutation.put("b", ONE, LeaseRule.set("a lease", Duration.ofMinutes(1)));
         return switch (script) {
-            case UPDATE -> commitOf(1, OPTIONS, List.of(Check.versionIs("", head)), Mutation.put("", ONE));
             case PUTS -> commitOf(1, OPTIONS, checks, Mutation.put("b", ONE), Mutation.put("c", ONE));
             case QUEUE -> commitOf(1, OPTIONS, checks, Mutation.delete("a"));
             case APPEND ->

@@ -151,6 +151,23 @@ public final class RandomCommits {
         return next(head, versionChecks(() -> "total"), mutations, Selection.none());
     }
 
+    /** Divides a commit without a selection into up to three parts. */
+    public Commit inParts(Commit commit) {
+        int size = commit.selection() == Selection.none()
+                ? commit.checks().size() + commit.mutations().size()
+                : 0;
+        return new Commit(
+                topic,
+                commit.request(),
+                commit.known(),
+                commit.checks(),
+                commit.mutations(),
+                commit.selection(),
+                options,
+                commit.headers(),
+                random.list(size, size, () -> random.of(0, 1, 255)));
+    }
+
     private Commit next(Version known, List<Check> checks, List<Mutation> mutations, Selection selection) {
         return new Commit(
                 topic,
@@ -210,7 +227,9 @@ public final class RandomCommits {
     /** Remembers the versions in a result for later checks. */
     public void learn(CommitResult result) {
         head = result.head().isNewerThan(head) ? result.head() : head;
-        if (result instanceof CommitResult.Committed committed) {
+        if (result instanceof CommitResult.Partial partial) {
+            learn(partial.applied());
+        } else if (result instanceof CommitResult.Committed committed) {
             committed.outcomes().stream()
                     .filter(Objects::nonNull)
                     .forEach(change -> seen.put(change.key(), change.version()));

@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +40,7 @@ public final class ReferenceTopic {
             1,
             Version.ABSENT,
             changes -> changes.forEach(change -> versions.put(change.version().revision(), change.version())));
+    private final ReferenceParts parts = new ReferenceParts();
     private final SyncBackend backend;
     private final LongSupplier clock;
     private final Consumer<String> kinds;
@@ -58,7 +61,7 @@ public final class ReferenceTopic {
                 .toList();
         CommitResult expected;
         try {
-            expected = model.commit(
+            expected = parts.commit(
                     new Commit(
                             topic,
                             commit.request(),
@@ -67,8 +70,9 @@ public final class ReferenceTopic {
                             commit.mutations(),
                             commit.selection(),
                             commit.options(),
-                            commit.headers()),
-                    clock.getAsLong());
+                            commit.headers(),
+                            commit.parts()),
+                    each -> model.commit(each, clock.getAsLong()));
         } catch (RejectedException e) {
             expected = null;
         }
@@ -112,6 +116,8 @@ public final class ReferenceTopic {
             return HexFormat.of().formatHex(payload.bytes());
         } else if (value instanceof Map<?, ?> map) {
             return new TreeMap<>(map).toString();
+        } else if (value instanceof Set<?> set) {
+            return new TreeSet<>(set).toString();
         } else if (value instanceof List<?> list) {
             return list.stream().map(ReferenceTopic::describe).toList().toString();
         } else if (value instanceof Record record) {

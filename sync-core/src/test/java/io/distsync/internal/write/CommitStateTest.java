@@ -11,6 +11,7 @@ import io.distsync.backend.Page;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.RejectedException;
+import io.distsync.internal.call.RetryDelays;
 import io.distsync.version.Version;
 import java.time.Duration;
 import java.util.List;

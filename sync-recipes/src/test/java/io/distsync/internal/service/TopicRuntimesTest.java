@@ -83,8 +83,7 @@ class TopicRuntimesTest {
                         Duration.ZERO,
                         1,
                         256,
-                        TopicOptions.defaults().retention(),
-                        false));
+                        TopicOptions.defaults().retention()));
         for (int i = 0; i < 100; i++) {
             Topic<Counter> room = ROOM.withName("room:" + i);
             assertThat(runtimes.get(

@@ -49,7 +49,6 @@ public record SyncProperties(
         @DefaultValue Registry registry,
         @DefaultValue Listener listener,
         @DefaultValue Json json,
-        @DefaultValue Threads threads,
         @DefaultValue Health health,
         @DefaultValue Metrics metrics,
         @DefaultValue Observation observation,
@@ -201,14 +200,6 @@ public record SyncProperties(
      *     converters use Jackson 3, on which distsync depends.
      */
     public record Json(boolean mapperSettings, boolean clientsChecked) {}
-
-    /**
-     * Properties of the threads that wait for the store.
-     *
-     * @param yieldBeforeParking Whether blocked callers yield for a moment before they park. They do so only at more than
-     *     about 2,000 calls per second to a nearby store. Yielding raises the throughput and costs processor time.
-     */
-    public record Threads(@DefaultValue("true") boolean yieldBeforeParking) {}
 
     /**
      * Health properties.

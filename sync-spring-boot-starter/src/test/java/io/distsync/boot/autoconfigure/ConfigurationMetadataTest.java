@@ -63,7 +63,6 @@ class ConfigurationMetadataTest {
             Map.entry("sync.kafka.replication-factor", "0"),
             Map.entry("sync.kafka.retention", "none"),
             Map.entry("sync.json.mapper-settings", "false"),
-            Map.entry("sync.threads.yield-before-parking", "true"),
             Map.entry("sync.kafka.topics", "none"),
             Map.entry("sync.kafka.broker-wait", "0s"),
             Map.entry("sync.redis.start-timeout", "30s"),

@@ -17,8 +17,6 @@ import io.distsync.boot.SyncListenerRegistry;
 import io.distsync.codec.Codec;
 import io.distsync.codec.JacksonCodec;
 import io.distsync.error.ServiceClosedException;
-import io.distsync.internal.concurrent.AdaptiveYield;
-import io.distsync.internal.service.RawTopic;
 import io.distsync.time.TimeSource;
 import io.distsync.version.Version;
 import jakarta.annotation.PreDestroy;
@@ -91,20 +89,6 @@ class SyncAutoConfigurationTest {
         runner.withUserConfiguration(OwnService.class)
                 .withPropertyValues("sync.mode=kafka")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(SyncService.class));
-    }
-
-    @Test
-    void propertyDisablesTheYielding() {
-        runner.run(context -> assertThat(mayYield(context.getBean(SyncService.class)))
-                .isEqualTo(Runtime.getRuntime().availableProcessors() > 1));
-        runner.withPropertyValues("sync.threads.yield-before-parking=false")
-                .run(context ->
-                        assertThat(mayYield(context.getBean(SyncService.class))).isFalse());
-    }
-
-    private static boolean mayYield(SyncService service) {
-        RawTopic map = new RawTopic(service, "raw", TopicOptions.defaults().retention());
-        return !map.newYield().equals(AdaptiveYield.NEVER);
     }
 
     @Test

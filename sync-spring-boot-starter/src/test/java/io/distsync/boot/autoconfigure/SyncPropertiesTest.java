@@ -39,7 +39,6 @@ class SyncPropertiesTest {
                         new SyncProperties.Registry(Duration.ofSeconds(15)),
                         new SyncProperties.Listener(null),
                         new SyncProperties.Json(false, false),
-                        new SyncProperties.Threads(true),
                         new SyncProperties.Health(Duration.ofSeconds(10)),
                         new SyncProperties.Metrics(100),
                         new SyncProperties.Observation(null),

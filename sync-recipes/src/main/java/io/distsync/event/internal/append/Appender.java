@@ -72,7 +72,7 @@ public final class Appender {
         this.topic = topic;
         this.maxBytes = maxBytes;
         this.receiptLease = receiptLease;
-        this.queue = new AppendQueue(topic.newYield());
+        this.queue = new AppendQueue();
         this.mailbox = Mailbox.on(threads, Callbacks::logFailure);
         this.turns = new StreamTurns(topic.map(), this::schedule);
     }
@@ -89,7 +89,7 @@ public final class Appender {
     }
 
     public AppendResult await(PendingAppend append) {
-        return queue.await(append);
+        return append.await();
     }
 
     /** Returns a future that completes when the submitted appends have been committed or have failed. */
@@ -257,7 +257,6 @@ public final class Appender {
             totals = updated.appendedBytes() > totals.appendedBytes() ? updated : null; // null after a loss of data
         }
         ChunkLayout.Stored stored = plan.layout().stored(committed);
-        queue.expectCallersOf(batch);
         for (int i = 0; i < batch.size(); i++) {
             PendingAppend pending = batch.get(i);
             AppendPlan.Verdict verdict = plan.verdict(i);

@@ -5,7 +5,6 @@ import io.distsync.error.NotAppliedException;
 import io.distsync.error.OutcomeUnknownException;
 import io.distsync.event.AppendResult;
 import io.distsync.event.internal.format.Tail;
-import io.distsync.internal.concurrent.AdaptiveYield;
 import io.distsync.internal.concurrent.Futures;
 import io.distsync.internal.service.RawTopic;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +26,6 @@ public final class PendingAppend {
     private final CompletableFuture<AppendResult> outcome = new CompletableFuture<>();
     private boolean sent;
     private volatile boolean done;
-    private volatile boolean awaited;
     private boolean guessed; // accessed only by the appender
     private int lockouts; // likewise
 
@@ -86,10 +84,6 @@ public final class PendingAppend {
         sent = false;
     }
 
-    boolean isAwaited() {
-        return awaited;
-    }
-
     boolean isDone() {
         return done;
     }
@@ -123,10 +117,7 @@ public final class PendingAppend {
     }
 
     /** Blocks until the outcome is known or the thread is interrupted. */
-    AppendResult await(AdaptiveYield yielding) {
-        awaited = true;
-        int arrival = yielding.arrive();
-        yielding.until(outcome::isDone);
+    AppendResult await() {
         try {
             return outcome.get();
         } catch (ExecutionException e) {
@@ -139,8 +130,6 @@ public final class PendingAppend {
                 fail(new OutcomeUnknownException("interrupted while waiting; the append may be applied", e));
             }
             return Futures.join(outcome);
-        } finally {
-            yielding.leave(arrival);
         }
     }
 

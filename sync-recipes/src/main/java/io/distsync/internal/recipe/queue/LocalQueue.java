@@ -69,7 +69,7 @@ public final class LocalQueue {
 
     /** Returns an executor that lets the current thread process replies while it blocks. */
     HelpingWaiter blockingCaller() {
-        return new HelpingWaiter(runtime.callbacks(), map.yielding());
+        return new HelpingWaiter(runtime.callbacks());
     }
 
     String name() {

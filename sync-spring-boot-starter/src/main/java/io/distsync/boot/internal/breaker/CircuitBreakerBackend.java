@@ -119,6 +119,11 @@ final class CircuitBreakerBackend extends ForwardingSyncBackend {
     }
 
     @Override
+    public boolean acceptsParts() {
+        return backend.acceptsParts();
+    }
+
+    @Override
     public CompletionStage<CommitResult> commit(Commit commit) {
         return guarded(commit.topic(), () -> super.commit(commit));
     }

@@ -74,21 +74,21 @@ public final class AppendScript {
     }
 
     private static void addReads(ByteArrayOutputStream arrays, List<Check> checks, List<Mutation.Put> puts) {
-        MessagePack.Pieces fields = new MessagePack.Pieces(checks.size() + puts.size());
-        MessagePack.Pieces versions = new MessagePack.Pieces(checks.size());
+        MessagePack.Writer fields = new MessagePack.Writer().array(checks.size() + puts.size());
+        MessagePack.Writer versions = new MessagePack.Writer().array(checks.size());
         for (Check each : checks) {
             Check.VersionIs check = (Check.VersionIs) each;
             fields.add(KeyEncoding.encode("v" + check.key()));
             versions.add(check.version().equals(Version.ABSENT) ? EMPTY : VersionEncoding.bytes(check.version()));
         }
         puts.forEach(put -> fields.add(KeyEncoding.encode("v" + put.key())));
-        fields.end().forEach(arrays::writeBytes);
-        versions.end().forEach(arrays::writeBytes);
+        arrays.writeBytes(fields.toBytes());
+        arrays.writeBytes(versions.toBytes());
     }
 
     private static void addWrites(ByteArrayOutputStream arrays, List<Mutation.Put> puts) {
-        MessagePack.Pieces state = new MessagePack.Pieces(4 * puts.size());
-        MessagePack.Pieces members = new MessagePack.Pieces(2 * puts.size());
+        MessagePack.Writer state = new MessagePack.Writer().array(4 * puts.size());
+        MessagePack.Writer members = new MessagePack.Writer().array(2 * puts.size());
         for (Mutation.Put put : puts) {
             state.add(KeyEncoding.encode("v" + put.key()));
             state.add(EMPTY);
@@ -97,17 +97,17 @@ public final class AppendScript {
             members.add(SCORE);
             members.add(KeyEncoding.encode(put.key()));
         }
-        state.end().forEach(arrays::writeBytes);
-        members.end().forEach(arrays::writeBytes);
+        arrays.writeBytes(state.toBytes());
+        arrays.writeBytes(members.toBytes());
     }
 
     private static byte[] startOfBody(List<Mutation.Put> puts) {
-        MessagePack.Pieces logged = new MessagePack.Pieces(2 * (puts.size() + 2));
+        MessagePack.Writer logged = new MessagePack.Writer().array(2 * (puts.size() + 2));
         for (Mutation.Put put : puts) {
             logged.add(KeyEncoding.encode(put.key()));
             logged.add(EMPTY);
         }
-        return logged.end().get(0);
+        return logged.toBytes();
     }
 
     /** Parses a reply that is not a fallback, by expanding it to the reply of {@code commit.lua}. */
@@ -116,10 +116,7 @@ public final class AppendScript {
             return Replies.commit(commit, reply);
         }
         int count = commit.mutations().size();
-        List<byte[]> replaced = new ArrayList<>(count);
-        for (String version : KeyEncoding.decode(Replies.bytes(reply, 3)).split(" ", -1)) {
-            replaced.add(ScriptArguments.ascii(version));
-        }
+        List<byte[]> replaced = Replies.words(reply, 3);
         List<Object> expanded = new ArrayList<>(reply.subList(0, 3));
         Collections.addAll(
                 expanded, KeyEncoding.encode("1".repeat(count)), replaced, List.of(Replies.bytes(reply, 4)), List.of());

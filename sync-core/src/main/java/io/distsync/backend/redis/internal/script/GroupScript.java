@@ -3,7 +3,6 @@ package io.distsync.backend.redis.internal.script;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.support.MalformedDataException;
 import io.distsync.error.OutcomeUnknownException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,16 +16,13 @@ public final class GroupScript {
 
     private static final int MAX_BYTES = 64 << 10;
 
-    /** This number fits a byte, and keeps a group below the 3,999 arguments that the strictest hosted service accepts. */
-    private static final int MAX_MEMBER_ARGUMENTS = 200;
-
     /** A call of a script. */
     @SuppressWarnings("ArrayRecordComponent") // calls are neither compared nor changed
     public record Call(Kind kind, byte[][] keys, byte[][] arguments) {
 
         /** Returns whether the call can be a member of a group. */
         public boolean suitsGroup() {
-            return (kind == Kind.UPDATE || kind == Kind.PUT) && arguments.length <= MAX_MEMBER_ARGUMENTS;
+            return kind == Kind.PUT;
         }
 
         private long bytes() {
@@ -65,12 +61,9 @@ public final class GroupScript {
         if (members.size() == 1) {
             return members.get(0);
         }
-        ByteBuffer shapes = ByteBuffer.allocate(2 * members.size());
         List<byte[]> keys = new ArrayList<>(5 * members.size());
-        List<byte[]> arguments = new ArrayList<>(16 * members.size());
-        arguments.add(shapes.array());
+        List<byte[]> arguments = new ArrayList<>(13 * members.size());
         for (Call member : members) {
-            shapes.put((byte) (member.kind() == Kind.UPDATE ? 1 : 2)).put((byte) member.arguments().length);
             Collections.addAll(keys, member.keys());
             Collections.addAll(arguments, member.arguments());
         }

@@ -129,8 +129,8 @@ public final class LoadScript {
 
     private static void addList(List<byte[]> arguments, Stream<byte[]> elements) {
         List<byte[]> list = elements.toList();
-        MessagePack.Pieces packed = new MessagePack.Pieces(list.size());
+        MessagePack.Writer packed = new MessagePack.Writer().array(list.size());
         list.forEach(packed::add);
-        arguments.addAll(packed.end());
+        arguments.add(packed.toBytes());
     }
 }

@@ -207,7 +207,8 @@ public final class LogEntries {
     private static byte[] body(String restOfHeader, List<Change> commit) {
         List<Map<String, String>> headers = commit.stream().map(Change::headers).toList();
         boolean hasHeaders = !headers.stream().allMatch(Map::isEmpty);
-        MessagePack.Pieces body = new MessagePack.Pieces(ascii(restOfHeader), 2 * commit.size() + (hasHeaders ? 1 : 0));
+        MessagePack.Writer body =
+                new MessagePack.Writer().raw(ascii(restOfHeader)).array(2 * commit.size() + (hasHeaders ? 1 : 0));
         for (Change change : commit) {
             Payload payload = change.payload();
             body.add(KeyEncoding.encode(change.key()));
@@ -216,7 +217,7 @@ public final class LogEntries {
         if (hasHeaders) {
             body.add(HeaderEncoding.bytes(headers));
         }
-        return body.end().get(0);
+        return body.toBytes();
     }
 
     private static char operation(Change change) {

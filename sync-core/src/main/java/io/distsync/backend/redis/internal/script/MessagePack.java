@@ -1,7 +1,6 @@
 package io.distsync.backend.redis.internal.script;
 
 import io.distsync.backend.support.MalformedDataException;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,71 +10,49 @@ final class MessagePack {
 
     private MessagePack() {}
 
-    /** Encodes an array of strings in pieces, so that selected strings can be separate script arguments. */
-    static final class Pieces {
+    /** Encodes arrays of strings. It keeps the strings until the end, so that each is copied once. */
+    static final class Writer {
 
         private final List<byte[]> pieces = new ArrayList<>();
-        private final ByteArrayOutputStream current = new ByteArrayOutputStream();
+        private int size;
 
-        /** @param texts the length of the array */
-        Pieces(int texts) {
-            this(new byte[0], texts);
+        /** Begins an array of this many strings. */
+        Writer array(int texts) {
+            return raw(texts < 16 ? new byte[] {(byte) (0x90 | texts)} : header(0xDC, texts, 2));
         }
 
-        /** @param prefix the bytes that precede the array in the first piece */
-        Pieces(byte[] prefix, int texts) {
-            current.writeBytes(prefix);
-            if (texts < 16) {
-                current.write(0x90 | texts);
-            } else {
-                current.write(0xDC);
-                current.write(texts >> 8);
-                current.write(texts);
-            }
-        }
-
-        void add(byte[] text) {
-            addHeader(text.length);
-            current.writeBytes(text);
-        }
-
-        /** Adds a string as a separate piece and returns the index of that piece. */
-        int addAsPiece(byte[] text) {
-            addHeader(text.length);
-            pieces.add(current.toByteArray());
-            current.reset();
-            pieces.add(text);
-            return pieces.size() - 1;
-        }
-
-        /** Ends the array and returns all pieces. */
-        List<byte[]> end() {
-            if (current.size() > 0) {
-                pieces.add(current.toByteArray());
-            }
-            return pieces;
-        }
-
-        int count() {
-            return pieces.size();
-        }
-
-        private void addHeader(int length) {
+        Writer add(byte[] text) {
+            int length = text.length;
             if (length < 32) {
-                current.write(0xA0 | length);
+                raw(new byte[] {(byte) (0xA0 | length)});
             } else if (length < 256) {
-                current.write(0xD9);
-                current.write(length);
-            } else if (length < 65_536) {
-                current.write(0xDA);
-                current.write(length >> 8);
-                current.write(length);
+                raw(header(0xD9, length, 1));
             } else {
-                current.write(0xDB);
-                for (int shift = 24; shift >= 0; shift -= 8) {
-                    current.write(length >> shift);
-                }
+                raw(length < 65_536 ? header(0xDA, length, 2) : header(0xDB, length, 4));
             }
+            return raw(text);
+        }
+
+        /** Adds bytes without encoding them. */
+        Writer raw(byte[] bytes) {
+            pieces.add(bytes);
+            size += bytes.length;
+            return this;
+        }
+
+        byte[] toBytes() {
+            ByteBuffer all = ByteBuffer.allocate(size);
+            pieces.forEach(all::put);
+            return all.array();
+        }
+
+        private static byte[] header(int type, int length, int lengthBytes) {
+            byte[] header = new byte[1 + lengthBytes];
+            header[0] = (byte) type;
+            for (int i = 0; i < lengthBytes; i++) {
+                header[lengthBytes - i] = (byte) (length >> (8 * i));
+            }
+            return header;
         }
     }
 

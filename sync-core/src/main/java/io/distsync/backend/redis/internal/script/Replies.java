@@ -25,6 +25,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,21 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class Replies {
 
     private Replies() {}
-
-    /** Parses a reply of {@code put.lua} that is not a fallback. */
-    public static CommitResult put(Commit commit, List<?> reply) {
-        if (!isCommitted(reply)) {
-            return commit(commit, reply);
-        }
-        return committed(
-                commit,
-                version(reply, 1),
-                version(reply, 2),
-                "1".repeat(commit.mutations().size()),
-                reply.subList(3, reply.size()),
-                List.of(),
-                Page.NOTHING);
-    }
 
     public static CommitResult commit(Commit commit, List<?> reply) {
         String kind = kind(commit.topic(), reply);
@@ -160,15 +150,28 @@ public final class Replies {
 
     // --- commits ----------------------------------------------------------------------------------------------------
 
-    private static Committed committed(Commit commit, List<?> reply) {
-        return committed(
-                commit,
+    private static CommitResult committed(Commit commit, List<?> reply) {
+        Set<Integer> skipped = skippedParts(reply, 7);
+        Committed applied = committed(
+                commit.without(skipped),
                 version(reply, 1),
                 version(reply, 2),
                 text(reply, 3),
                 list(reply, 4),
                 list(reply, 5),
                 selected(commit, list(reply, 6)));
+        return skipped.isEmpty()
+                ? applied
+                : new CommitResult.Partial(applied, skipped, failedChecks(commit, list(reply, 8), index -> index));
+    }
+
+    /** Returns the parts in the list at the index. A reply may end before it. */
+    static Set<Integer> skippedParts(List<?> reply, int index) {
+        return index >= reply.size()
+                ? Set.of()
+                : words(reply, index).stream()
+                        .map(part -> (int) integer(new String(part, StandardCharsets.US_ASCII)))
+                        .collect(Collectors.toSet());
     }
 
     /**
@@ -179,7 +182,7 @@ public final class Replies {
      * @param replaced the previous versions; see {@link Predecessors}
      * @param sums the results of the additions
      */
-    private static Committed committed(
+    static Committed committed(
             Commit commit, Version head, Version before, String marks, List<?> replaced, List<?> sums, Page selected) {
         int effective = (int) marks.chars().filter(mark -> mark == '1').count();
         List<Mutation> mutations = commit.mutations();
@@ -238,24 +241,33 @@ public final class Replies {
     }
 
     private static Conflict conflict(Commit commit, List<?> reply) {
-        List<FailedCheck> failed = new ArrayList<>();
-        List<?> checks = list(reply, 2);
+        List<FailedCheck> failed = failedChecks(commit, list(reply, 2), index -> index);
+        return new Conflict(version(reply, 1), failed, selected(commit, list(reply, 3)));
+    }
+
+    /**
+     * Returns the failed checks in the order of the commit.
+     *
+     * @param indexOf returns the index of the check to which the script has given a number
+     */
+    static List<FailedCheck> failedChecks(Commit commit, List<?> checks, LongUnaryOperator indexOf) {
+        Map<Long, FailedCheck> failed = new TreeMap<>();
         for (int i = 0; i < checks.size(); i++) {
             List<?> each = list(checks, i);
-            long number = number(each, 0);
+            long number = indexOf.applyAsLong(number(each, 0));
             if (number < 0 || number >= commit.checks().size()) {
                 throw new MalformedDataException("invalid check index " + number);
             }
             Check check = commit.checks().get((int) number);
             if (check instanceof Check.Fence) {
-                failed.add(new FailedCheck(check, null, version(each, 1)));
+                failed.put(number, new FailedCheck(check, null, version(each, 1)));
             } else {
                 String key =
                         check instanceof Check.VersionIs versionIs ? versionIs.key() : ((Check.Exists) check).key();
-                failed.add(new FailedCheck(check, each.size() == 1 ? null : entry(key, each, 1), null));
+                failed.put(number, new FailedCheck(check, each.size() == 1 ? null : entry(key, each, 1), null));
             }
         }
-        return new Conflict(version(reply, 1), failed, selected(commit, list(reply, 3)));
+        return List.copyOf(failed.values());
     }
 
     private static Page selected(Commit commit, List<?> page) {
@@ -287,6 +299,21 @@ public final class Replies {
         return new String(bytes(reply, index), StandardCharsets.US_ASCII);
     }
 
+    /** Splits a string at its spaces. */
+    static List<byte[]> words(List<?> reply, int index) {
+        byte[] text = bytes(reply, index);
+        List<byte[]> words = new ArrayList<>();
+        for (int start = 0, end = 0; end <= text.length; end++) {
+            if (end == text.length || text[end] == ' ') {
+                if (end > start) {
+                    words.add(Arrays.copyOfRange(text, start, end));
+                }
+                start = end + 1;
+            }
+        }
+        return words;
+    }
+
     public static long number(List<?> reply, int index) {
         if (index < reply.size() && reply.get(index) instanceof Long number) {
             return number;
@@ -298,7 +325,7 @@ public final class Replies {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new MalformedDataException("the reply contains a malformed sum");
+            throw new MalformedDataException("the reply contains a malformed number");
         }
     }
 

@@ -6,9 +6,11 @@
 --            number of mutations; for each: kind (p put, s sequential, a add) with lease rule (k keep, n none, s set),
 --              key, value, and for rule s the time to live in ms and the lease id; a delete is only d and the key
 --            a selection
+--            one byte for each check and then for each mutation with its part, or nothing
 --            the bytes that the surplus of the slot may have
 -- Reply      C(ommitted), head, previous head, marks (for each mutation 1 if it had an effect, else 0), the previous
---              version of each changed entry in the order of first change, the sum of each addition, page
+--              version of each changed entry in the order of first change, the sum of each addition, page; if parts
+--              are skipped, also their list and the failed checks, and the rest describes the other parts
 --            X (conflict), head, {index from 0, version or fence, payload, lease} for each failed check, page
 --            O (too old), head
 --            R(ejected), reason
@@ -18,7 +20,7 @@ local MAX_INTEGER = 9007199254740991
 local PRESENT = string.rep('-', 65)
 local sub = string.sub
 
-local request, digest = ARGV[2], ARGV[3]
+local request, digest, parts = ARGV[2], ARGV[3], ARGV[#ARGV - 1]
 local knownEpoch = tonumber(ARGV[4])
 S.known, S.share = knownEpoch, ARGV[#ARGV]
 S.payloads = ARGV[8] == '1'
@@ -61,7 +63,7 @@ local function selectionAt()
 end
 
 -- Rebuilds the reply to an applied request from the request memory and the log.
-local function replayReply(e, firstRevision, marks, sums)
+local function replayReply(e, firstRevision, marks, sums, skips)
   local _, effective = string.gsub(marks, '1', '')
   local id = e .. '-' .. text(tonumber(firstRevision) + effective - 1)
   local commit = redis.call('XRANGE', S.stream, id, id)[1]
@@ -80,15 +82,15 @@ local function replayReply(e, firstRevision, marks, sums)
     all[#all + 1] = sum
   end
   local own = id .. '-' .. hash .. format('%02x', effective - 1)
-  return {'C', own, preceding, marks, previous, all, readPage(selectionAt())}
+  return {'C', own, preceding, marks, previous, all, readPage(selectionAt()), skips, {}}
 end
 
 if remembered and not S.missing then
-  local e, firstRevision, marks, sums, storedDigest = match(remembered, '^(%d+) (%d+) (%d+) (%S*) (.*)$')
+  local e, firstRevision, marks, sums, storedDigest, skips = match(remembered, '^(%d+) (%d+) (%d+) (%S*) (%S*)(.*)$')
   if storedDigest ~= digest then
     return {'R', 'request ' .. request .. ' was already used for another commit, at ' .. e .. '-' .. firstRevision}
   end
-  return saveAndReturn(replayReply(e, firstRevision, marks, sums))
+  return saveAndReturn(replayReply(e, firstRevision, marks, sums, skips))
 end
 
 if S.missing then
@@ -138,8 +140,8 @@ if tonumber(ARGV[11]) > 4 then
 end
 
 local at = 12
-local failed, fences = {}, {}
-for i = 0, tonumber(ARGV[11]) - 1 do
+local checks, failed, passedFences = tonumber(ARGV[11]), {}, nil
+for i = 0, checks - 1 do
   local kind, key, expected = ARGV[at], ARGV[at + 1], ARGV[at + 2]
   at = at + 3
   if kind == 'f' then
@@ -148,7 +150,8 @@ for i = 0, tonumber(ARGV[11]) - 1 do
     if highest and isOlder(e, r, parseVersion(highest)) then
       failed[#failed + 1] = {i, highest}
     else
-      fences[key] = fences[key] and isOlder(e, r, parseVersion(fences[key])) and fences[key] or expected
+      passedFences = passedFences or {}
+      passedFences[#passedFences + 1] = i
     end
   else
     local entry = liveEntry(key)
@@ -159,8 +162,22 @@ for i = 0, tonumber(ARGV[11]) - 1 do
     end
   end
 end
+local skips, skipped = '', nil
 if #failed > 0 then
-  return saveAndReturn({'X', S.head, failed, readPage(selectionAt())})
+  if parts == '' then
+    return saveAndReturn({'X', S.head, failed, readPage(selectionAt())})
+  end
+  -- @include skipped-parts
+end
+
+local fences = {}
+for n = 1, passedFences and #passedFences or 0 do
+  local i = passedFences[n]
+  local name, token = ARGV[13 + 3 * i], ARGV[14 + 3 * i]
+  local e, r = parseVersion(token)
+  if not (skipped and skipped[string.byte(parts, i + 1)] or fences[name] and isOlder(e, r, parseVersion(fences[name]))) then
+    fences[name] = token
+  end
 end
 
 -- dry run: finds the effective mutations and rejects invalid ones -----------------------------------------------------
@@ -190,9 +207,9 @@ end
 
 -- Expiries get their own revisions, which precede those of the commit.
 local from = at
-for _ = 1, S.longestTtl > 0 and mutations or 0 do
+for i = 1, S.longestTtl > 0 and mutations or 0 do
   local kind = ARGV[at]
-  if sub(kind, 1, 1) ~= 's' then
+  if sub(kind, 1, 1) ~= 's' and not (skipped and skipped[string.byte(parts, checks + i)]) then
     liveEntry(ARGV[at + 1])
   end
   at = at + (kind == 'd' and 2 or sub(kind, 2) == 's' and 5 or 3)
@@ -225,7 +242,8 @@ for i = 1, mutations do
   if exists == nil then
     exists = entry.exists
   end
-  if kind == 'a' then
+  local isSkipped = skipped and skipped[string.byte(parts, checks + i)]
+  if kind == 'a' and not isSkipped then
     local high, low = integer(exists == true and payload(entry) or exists or '0')
     if not high then
       return saveAndReturn({'R', 'entry \'' .. key .. '\' holds no decimal integer'})
@@ -239,7 +257,9 @@ for i = 1, mutations do
     value = text(sum)
     sums[#sums + 1] = value
   end
-  if kind == 'd' and not exists then
+  if isSkipped then
+    marks[i] = ''
+  elseif kind == 'd' and not exists then
     marks[i] = '0'
   else
     marks[i] = '1'
@@ -308,4 +328,7 @@ if effective > 0 or S.infoChanged then
   save(true)
 end
 reply[7] = readPage(at)
+if skipped then
+  reply[8], reply[9] = skips, failed
+end
 return saveAndReturn(reply)

@@ -38,6 +38,12 @@ class MalformedRepliesTest {
     private static final byte[] LINE_FEED = {'\n'};
     private static final Version BEFORE = new Version(1_700_000_000_000L, 11, 0xAB00L);
 
+    private static final Commit PUT = Commit.of(
+            "t",
+            new RequestId(1, 2),
+            Version.ABSENT,
+            List.of(Check.absent("a")),
+            List.of(Mutation.put("a", Payload.ofInteger(1))));
     private static final Commit COMMIT = new Commit(
             "t",
             new RequestId(1, 2),
@@ -176,7 +182,7 @@ class MalformedRepliesTest {
             reply.addAll(rest);
 
             assertParsedOrMalformed(() -> Replies.commit(COMMIT, reply));
-            assertParsedOrMalformed(() -> Replies.put(COMMIT, reply));
+            assertParsedOrMalformed(() -> new PutScript(PUT).result(reply));
             assertParsedOrMalformed(() -> QueueScript.result(COMMIT, reply));
             assertParsedOrMalformed(() -> Replies.read("t", reply));
             assertParsedOrMalformed(() -> Replies.history("t", BEFORE, reply));
@@ -219,12 +225,13 @@ class MalformedRepliesTest {
 
     /** Returns a log record in the format of the scripts. Each text is the key and the payload of one write. */
     private static byte[] record(List<String> texts) {
-        MessagePack.Pieces contents = new MessagePack.Pieces(2 * texts.size());
+        MessagePack.Writer contents =
+                new MessagePack.Writer().raw(header(texts.size())).array(2 * texts.size());
         for (String text : texts) {
             contents.add(KeyEncoding.encode(text));
-            contents.addAsPiece(KeyEncoding.encode(text));
+            contents.add(KeyEncoding.encode(text));
         }
-        return contents.end().stream().reduce(header(texts.size()), MalformedRepliesTest::joined);
+        return contents.toBytes();
     }
 
     private static byte[] joined(String id, byte[] record) {

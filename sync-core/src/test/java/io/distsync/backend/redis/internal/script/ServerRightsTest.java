@@ -18,7 +18,7 @@ class ServerRightsTest {
     private static final Set<String> CACHE_SCRIPTS = Set.of("cache.lua", "cache-write.lua");
 
     /** The handshake must not require these commands, because a user of an earlier release may lack them. */
-    private static final Set<String> OPTIONAL_COMMANDS = Set.of("SCAN", "HSCAN", "MEMORY", "HSTRLEN", "HSETNX");
+    private static final Set<String> OPTIONAL_COMMANDS = Set.of("SCAN", "HSCAN", "MEMORY", "HSTRLEN");
 
     @Test
     void permissionCheckCoversEveryCommandOfTheScripts() {
