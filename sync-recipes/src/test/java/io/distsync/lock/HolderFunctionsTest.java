@@ -37,7 +37,7 @@ class HolderFunctionsTest {
     private static final String UNCONFIRMED = "sync.lock.read_unconfirmed";
     private static final Topic<Integer> TOPIC = Topic.of("stock", Integer.class).withInitial(() -> 0);
     private static final List<String> OTHER_KEYS =
-            IntStream.range(0, 300).mapToObj(i -> "other" + i).toList();
+            IntStream.range(0, 200).mapToObj(i -> "other" + i).toList();
 
     @RegisterExtension
     final LoggedEvents logged = new LoggedEvents();
@@ -109,7 +109,7 @@ class HolderFunctionsTest {
         underLock("lock", () -> {
             assertThat(inputs("key")).containsExactly(2);
             remote.releaseFeed();
-            OTHER_KEYS.subList(0, 200).forEach(key -> map.put(key, 0));
+            OTHER_KEYS.forEach(key -> map.put(key, 0));
             assertThat(inputs("key")).containsExactly(3);
             return true;
         });
@@ -164,10 +164,6 @@ class HolderFunctionsTest {
                 : CompletableFuture.failedFuture(new BackendUnavailableException("failing over"));
 
         assertThat(underLock("lock", () -> inputs("key"))).containsExactly(2);
-    }
-
-    private void displaceRememberedEntries() {
-        OTHER_KEYS.forEach(key -> map.put(key, 0));
     }
 
     private <R> R underLock(String name, Supplier<R> section) {

@@ -55,7 +55,9 @@ class ScriptArgumentsTest {
                 assertThat(reader.mutation()).isEqualTo(described(mutation));
             }
             List<String> read = texts(ScriptArguments.read("t", selection, 0, 0));
-            assertThat(reader.rest()).isEqualTo(read.subList(1, read.size() - 1));
+            List<String> rest = new ArrayList<>(read.subList(1, read.size() - 1));
+            rest.add(rest.size() - 1, ""); // the parts
+            assertThat(reader.rest()).isEqualTo(rest);
         });
     }
 
