@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +35,6 @@ public abstract class Operation<R> {
     private static final Object SENT = new Object();
     private static final Object TAKEN = new Object();
 
-    @SuppressWarnings("rawtypes")
-    private static final AtomicReferenceFieldUpdater<Operation, Object> STATE =
-            AtomicReferenceFieldUpdater.newUpdater(Operation.class, Object.class, "state");
-
     /** Smaller arguments, such as those of releases and elections, take less than the thread of a blocking call. */
     private static final int MIN_COUNTED_BYTES = 1 << 10;
 
@@ -47,7 +43,7 @@ public abstract class Operation<R> {
     private final TopicClient<?> client;
 
     /** UNSENT, SENT, a Failure, the Supplier of the result, or TAKEN. */
-    private volatile Object state = UNSENT;
+    private final AtomicReference<Object> state = new AtomicReference<>(UNSENT);
 
     private volatile @Nullable OutcomeFuture<R> future;
 
@@ -193,7 +189,7 @@ public abstract class Operation<R> {
         boolean isFirst = !overdue;
         overdue = true; // before the read of the state, so that markUnsent() cannot miss it
         long overtime =
-                isFirst && state == SENT ? client.overtime(lastFailure()).toNanos() : 0;
+                isFirst && state.get() == SENT ? client.overtime(lastFailure()).toNanos() : 0;
         if (overtime == 0) {
             expire();
         }
@@ -332,19 +328,19 @@ public abstract class Operation<R> {
         if (next instanceof Failure && expected == SENT) {
             client.context().holders().onUnshownWrite(); // first, because the caller may release its lock at once
         }
-        return STATE.compareAndSet(this, expected, next);
+        return state.compareAndSet(expected, next);
     }
 
     public final boolean isDone() {
-        Object current = state;
+        Object current = state.get();
         return current != UNSENT && current != SENT;
     }
 
     /** Returns the result of a finished operation, or throws its failure. Exactly one thread calls this method. */
     @SuppressWarnings("unchecked") // An outcome is either a Failure or a Supplier<R>.
     private R take() {
-        Object outcome = state;
-        STATE.lazySet(this, TAKEN);
+        Object outcome = state.get();
+        state.lazySet(TAKEN);
         if (countedBytes > 0) {
             client.context().budget().addCall(-countedBytes, isPreferred());
         }

@@ -90,7 +90,7 @@ class RedisGroupTest extends RedisTestCase {
     }
 
     @Test
-    void commitWithManyArgumentsGoesAlone() {
+    void commitOfManyKeysJoinsAGroup() {
         List<Mutation> puts = IntStream.range(0, 60)
                 .<Mutation>mapToObj(i -> Mutation.put("k" + i, Payload.ofInteger(i)))
                 .toList();
@@ -99,11 +99,11 @@ class RedisGroupTest extends RedisTestCase {
         commitTogether(List.of(prepare(1, 1).get(0), commit("wide", List.of(), puts)))
                 .forEach(RedisGroupTest::assertCommitted);
 
-        assertThat(calls()).isEqualTo(2);
+        assertThat(calls()).isEqualTo(1);
     }
 
     @Test
-    void loneCommitRunsItsOwnScriptWithoutWaitingForEarlierReplies() {
+    void loneCommitDoesNotWaitForEarlierReplies() {
         List<Commit> commits = prepare(3, 1);
         proxy.reset();
         proxy.delay(Duration.ofDays(1));
@@ -113,9 +113,7 @@ class RedisGroupTest extends RedisTestCase {
             eventually().until(() -> logged("t" + i) == 2);
         }
 
-        assertThat(proxy.traffic().callsByName().keySet())
-                .filteredOn(name -> name.startsWith("EVALSHA"))
-                .hasSize(2);
+        assertThat(calls()).isEqualTo(2);
     }
 
     @Test
@@ -182,7 +180,7 @@ class RedisGroupTest extends RedisTestCase {
     @ParameterizedTest
     @ValueSource(strings = {"OOM", "WRONGTYPE", "NOPERM", "READONLY", "NOSCRIPT"})
     void errorAfterAWriteLeavesOnlyItsCommitUnknown(String code) {
-        String write = "payloadField, value)";
+        String write = "redis.call('HSET', young, request, receipt)";
         backend = own(at(proxy.port())
                 .broadcaster(new UnavailableBroadcaster())
                 .rewriteScripts(script -> script.replace(

@@ -145,7 +145,8 @@ class PinnedVirtualThreadsTest {
             return service.optimisticUpdate(TOPIC, count -> count + step.get());
         };
         holdReplies();
-        for (int i = 0; i < 5; i++) {
+        calls.add(service.optimisticUpdateAsync(TOPIC, count -> mayReply.join() ? count + 1 : count));
+        for (int i = 0; i < 4; i++) {
             startUntilItWaits(update);
         }
         AtomicBoolean isBusy = new AtomicBoolean(true);
