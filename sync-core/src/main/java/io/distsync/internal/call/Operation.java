@@ -8,6 +8,7 @@ import io.distsync.internal.context.Dispatcher;
 import io.distsync.time.Scheduler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -339,8 +340,7 @@ public abstract class Operation<R> {
     /** Returns the result of a finished operation, or throws its failure. Exactly one thread calls this method. */
     @SuppressWarnings("unchecked") // An outcome is either a Failure or a Supplier<R>.
     private R take() {
-        Object outcome = state.get();
-        state.lazySet(TAKEN);
+        Object outcome = Objects.requireNonNull(state.getAndSet(TAKEN));
         if (countedBytes > 0) {
             client.context().budget().addCall(-countedBytes, isPreferred());
         }
