@@ -34,16 +34,16 @@ class BrowserUpgradeTest {
 
     private static final String CURRENT = "current";
 
-    /** Notes each gap, repetition and further reset. Nothing is written while the first contents arrive. */
+    /** Notes each repetition, further reset, and copy that lacks a part of a commit. After write n, the items above n / 2 exist. */
     private static final String RECORDER = """
         Object.assign(window, { copy: new Map(), revision: 0, faults: [] });
         function record({ reset, changes }) {
           if (reset && revision) faults.push(`reset after ${revision}`);
-          for (const { version } of changes) {
-            const next = Number(/-(\\d+)@/.exec(version)[1]);
-            if (!reset && next !== revision + 1) faults.push(`${next} after ${revision}`);
-            revision = reset ? Math.max(revision, next) : next;
-          }
+          const revisions = changes.map(({ version }) => Number(/-(\\d+)@/.exec(version)[1]));
+          if (!reset && revisions.some((next) => next <= revision)) faults.push(`${revisions} after ${revision}`);
+          revision = Math.max(revision, ...revisions);
+          const items = [...copy.keys()].filter((key) => key.startsWith('item')).length;
+          if (items !== Math.ceil((copy.get('last') ?? 0) / 2)) faults.push(`${items} items at ${copy.get('last')}`);
         }
         """;
 

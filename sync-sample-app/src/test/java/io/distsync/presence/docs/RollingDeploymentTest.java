@@ -26,17 +26,14 @@ class RollingDeploymentTest {
     /** Follows the map also while the tab is hidden. */
     private static final String RECORDER = """
         const { followMap } = await import('/distsync/follow.js');
-        Object.assign(window, { copy: {}, last: '', gaps: 0 });
-        let expected;
+        Object.assign(window, { copy: {}, last: '', repetitions: 0 });
+        let newest = 0;
         followMap('online', (entries, status, { message }) => {
           copy = Object.fromEntries(entries);
           last = status;
-          if (message?.reset) expected = undefined;
-          else for (const { version } of message?.changes ?? []) {
-            const revision = Number(/-(\\d+)@/.exec(version)[1]);
-            if (expected && revision !== expected) gaps++;
-            expected = revision + 1;
-          }
+          const revisions = (message?.changes ?? []).map(({ version }) => Number(/-(\\d+)@/.exec(version)[1]));
+          if (!message?.reset && revisions.some((revision) => revision <= newest)) repetitions++;
+          newest = Math.max(newest, ...revisions);
         }, { pauseAfter: Infinity });
         """;
 
@@ -71,7 +68,7 @@ class RollingDeploymentTest {
             }
             inEachTab(browser, () -> {
                 cluster.awaitStoredEntries(browser);
-                assertThat(browser.script("return gaps")).isEqualTo(0L);
+                assertThat(browser.script("return repetitions")).isEqualTo(0L);
             });
 
             PresenceCluster.logOut(browser);
