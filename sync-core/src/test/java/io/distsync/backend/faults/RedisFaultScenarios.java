@@ -107,8 +107,9 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
     @DisplayName("replies to groups are lost")
     void lostRepliesToGroups() throws Exception {
         runScenario(Settings.DEFAULT, FaultImpact.NO_LOSS.allowing(UnknownReason.ABSENCE), (run, random) -> {
-            run.nodes().forEach(node -> node.proxy().loseRepliesTo(HeldDriver.PAIR, 2));
-            awaitFaults(run, 2 * run.nodes().size());
+            String pair = HeldDriver.pair(isRedisTheOnlyFeed() ? 5 : 6); // Kafka mode adds the key of its outbox.
+            run.nodes().forEach(node -> node.proxy().loseRepliesTo(pair, 6));
+            awaitFaults(run, 6);
         });
     }
 

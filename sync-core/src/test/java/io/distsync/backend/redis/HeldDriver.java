@@ -27,9 +27,6 @@ import java.util.function.Supplier;
 /** A Redis client whose threads a test can hold, so that commits form groups. It counts the groups that it sends. */
 public final class HeldDriver implements AutoCloseable {
 
-    /** A text in the request of each group that has two members and begins with an update. */
-    public static final String PAIR = "\r\n$4\r\n\u0001";
-
     private static final long LAG_NANOS = Duration.ofMillis(1).toNanos();
 
     private final Set<EventLoop> loops = ConcurrentHashMap.newKeySet();
@@ -50,6 +47,11 @@ public final class HeldDriver implements AutoCloseable {
                 .build();
         client = RedisClient.create(resources);
         client.setOptions(RedisSyncBackend.safe(ClientOptions.create()));
+    }
+
+    /** Returns the beginning of the request of a group of two commits, each of which has this number of keys and 13 arguments. */
+    public static String pair(int keys) {
+        return "*" + (3 + 2 * (keys + 13)) + "\r\n$7\r\nEVALSHA";
     }
 
     public RedisClient client() {

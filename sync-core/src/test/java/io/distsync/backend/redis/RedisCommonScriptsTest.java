@@ -159,8 +159,9 @@ class RedisCommonScriptsTest extends RedisTestCase {
         fast.close();
         fast = open(
                 FAST,
-                script -> script.replace(
-                        "\nfields[2] = version", "\nredis.call('INCR', '" + DECIDED + "') fields[2] = version"));
+                script -> script.replaceAll(
+                        "(?m)^ *(fields\\[2] = version|redis.call\\('HSET', kv, 'head', version, ARGV\\[11])",
+                        "redis.call('INCR', '" + DECIDED + "') $1"));
     }
 
     /** Returns an update of the single state, or sometimes a write that invalidates the assumption of the next one. */
