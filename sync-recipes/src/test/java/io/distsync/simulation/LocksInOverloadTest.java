@@ -94,7 +94,7 @@ class LocksInOverloadTest extends OverloadTestBase {
     }
 
     @ParameterizedTest(name = "at {0} times the capacity, with leases of {1} s")
-    @CsvSource({"10, 15", "2, 3"})
+    @CsvSource({"10, 15", "2, 3", "2, 2"})
     @FullBuildTest
     void holdersOfLocksMakeProgressAtTheOtherLoad(int factor, int leaseSeconds) {
         holdersOfLocksMakeProgress(factor, leaseSeconds);

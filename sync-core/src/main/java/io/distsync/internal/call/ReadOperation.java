@@ -102,7 +102,7 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
     @Override
     protected boolean isDelayedByOverload() {
         Throttle throttle = throttle();
-        return throttle != null && throttle.isCongested(throttle.reads);
+        return throttle != null && throttle.isCongested(throttle.reads, false);
     }
 
     @Override
@@ -117,21 +117,18 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
         if (isDone()) {
             return;
         }
-        CompletionStage<A> stage;
+        attempts++;
         try {
-            stage = request.get();
+            request.get().whenComplete((reply, failure) -> {
+                if (failure == null) {
+                    onReply(reply);
+                } else {
+                    onFailure(Futures.unwrap(failure));
+                }
+            });
         } catch (RuntimeException e) {
             fail(e);
-            return;
         }
-        attempts++;
-        stage.whenComplete((reply, failure) -> {
-            if (failure == null) {
-                onReply(reply);
-            } else {
-                onFailure(Futures.unwrap(failure));
-            }
-        });
     }
 
     private void onReply(A reply) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which calls of one topic wait for the {@link RequestWindow}, which are shed, and how large a commit may be (ADR 0067). Thread-safe. */
 public final class Throttle {
 
-    /** During an overload, a commit to a lock also takes the room for a few requests of its holder. */
+    /** While the store is strained, a commit to a lock also takes the room for a few requests of its holder. */
     private static final int HOLDER_BYTES = 3 << 10;
 
     private static final long QUEUED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -108,7 +108,7 @@ public final class Throttle {
         long sentAt = time.nanos();
         window.leases().onWrite(commit.mutations());
         return send(
-                writes.occupy(bytes + (priority == TopicPriority.QUEUE && isOverloaded() ? HOLDER_BYTES : 0)),
+                writes.occupy(bytes + (priority == TopicPriority.QUEUE && isStrained() ? HOLDER_BYTES : 0)),
                 () -> backend.commit(commit),
                 reply -> {
                     long nanos = time.nanos() - sentAt;
@@ -172,13 +172,18 @@ public final class Throttle {
         return remaining < needed && (isOverloaded || !mayEndBurst || remaining < timeoutNanos / 6) && !isRecovering();
     }
 
-    /** Returns whether a write that expires unsent has waited for the calls of others. */
-    public boolean delaysWrites() {
-        return isCongested(writes);
+    /** Returns whether a write that expires unsent has waited for the calls of others. A ready one waits only for earlier commits. */
+    public boolean delaysWrites(boolean isReady) {
+        return isCongested(writes, isReady);
     }
 
-    boolean isCongested(Lane lane) {
-        return !isRecovering() && window.hasReplyWithin(timeoutNanos * 3 / 4) && (lane.isCongested() || isOverloaded());
+    boolean isCongested(Lane lane, boolean isReady) {
+        boolean isAnswering = !isRecovering() && window.hasReplyWithin(timeoutNanos * 3 / 4);
+        return isAnswering && (lane.isCongested() || isOverloaded() || (isReady && isStrained()));
+    }
+
+    private boolean isStrained() {
+        return isOverloaded() || (isBusy() && window.isSaturated());
     }
 
     void recordShed(String topic) {

@@ -239,6 +239,6 @@ abstract class Write<R> extends Operation<R> {
     @Override
     protected final boolean isDelayedByOverload() {
         Throttle throttle = client().throttle();
-        return throttle != null && throttle.delaysWrites();
+        return throttle != null && throttle.delaysWrites(stage == Stage.READY);
     }
 }
