@@ -152,7 +152,8 @@ class AheadOfTimeTest {
                 Stream<Path> all = Files.walk(sources)) {
             List<Path> generated =
                     all.filter(path -> path.toString().endsWith(".java")).toList();
-            List<String> options = List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", classes.toString());
+            String classPath = classes + File.pathSeparator + CLASS_PATH; // with the generated proxies
+            List<String> options = List.of("-proc:none", "-nowarn", "-cp", classPath, "-d", classes.toString());
             boolean compiled = compiler.getTask(
                             diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(generated))
                     .call();
