@@ -257,7 +257,7 @@ final class SmallHeapProgram {
 
         SyncMap<String> texts = service.map(Topic.of("texts", String.class));
         List<String> keys = IntStream.range(0, 256).mapToObj(i -> "k" + i).toList();
-        String text = "x".repeat(900_000);
+        String text = "x".repeat(1_000_000);
         Stream.<Callable<?>>of(
                         () -> service.send(Topic.of("text", String.class), "x".repeat(60_000_000)),
                         () -> service.send(Topic.of("bytes", byte[].class), new byte[60_000_000]),

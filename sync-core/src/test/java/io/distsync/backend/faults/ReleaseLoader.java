@@ -88,8 +88,11 @@ final class ReleaseLoader extends URLClassLoader {
         return declared.isInterface() ? proxy(value, declared, target) : value;
     }
 
+    /** Leaves out the components that a later release has added. */
     private static Object copy(Object record, ClassLoader target) {
-        List<RecordComponent> parts = List.of(record.getClass().getRecordComponents());
+        List<RecordComponent> parts = Stream.of(record.getClass().getRecordComponents())
+                .limit(twin(record.getClass(), target).getRecordComponents().length)
+                .toList();
         return construct(
                 record.getClass(),
                 parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new),
