@@ -27,7 +27,7 @@ record CommandLine(List<Comparison> comparisons, Rounds rounds) {
               --percent N  scales the duration of the page's comparisons (default: 100)
               --mode M     limits the part loopback to redis, kafka, postgresql, raft or local (default: all)
               NAME         may contain * for any text, as in 'postgres-*'
-              --warm-up N  rounds that are not measured (default: 8)
+              --warm-up N  rounds before the wait for a quiet JIT compiler; 0 skips both (default: 8)
               --rounds N   measured rounds (default: 7)
               --millis N   duration of one contender's turn in a round (default: 400)
               --peers N    runs only distsync and the first N peers (default: all)

@@ -42,6 +42,11 @@ public final class Fleet extends Fixture {
         return meter;
     }
 
+    /** Registers an action that runs before each turn, and is not measured. */
+    public void beforeEachTurn(Runnable action) {
+        meter.preparations.add(action);
+    }
+
     /** Creates something for each node. */
     <T> List<T> each(Supplier<T> node) {
         return Stream.generate(node).limit(size).toList();

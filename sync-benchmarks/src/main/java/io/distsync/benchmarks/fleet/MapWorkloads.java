@@ -41,6 +41,11 @@ public final class MapWorkloads {
         return updates("keys", "Random keys", THREADS, ENTRIES);
     }
 
+    /** As {@link #randomKeys}, with 256 threads on each node. */
+    static Workload<Supplier<SharedMap>> manyThreads() {
+        return updates("many-threads", "256 threads", 256, ENTRIES);
+    }
+
     /** As {@link #randomKeys}, but each run of the update function waits 10 ms. */
     static Workload<Supplier<SharedMap>> slowFunctions() {
         Runnable work = () -> Checks.pause(Duration.ofMillis(10));
@@ -77,7 +82,7 @@ public final class MapWorkloads {
         return new Workload<>(isHot ? "transfers-hot" : "transfers", title, Metric.RATE, (fleet, node) -> {
             List<SharedMap> maps = fleet.each(node);
             List<String> keys = fill(maps.get(0), ACCOUNTS);
-            maps.forEach(SharedMap::preload);
+            maps.forEach(map -> map.preload(keys));
             Stream<Runnable> transfers = maps.stream().map(map -> () -> {
                 int from = isHot ? 0 : ThreadLocalRandom.current().nextInt(ACCOUNTS);
                 int to = (from + ThreadLocalRandom.current().nextInt(1, ACCOUNTS)) % ACCOUNTS;
@@ -117,7 +122,7 @@ public final class MapWorkloads {
         return new Workload<>("listener", "Listener", Metric.TIME, (fleet, node) -> {
             SharedMap writer = node.get();
             String key = fill(writer, 1).get(0);
-            writer.preload();
+            writer.preload(List.of(key));
             Arrivals arrivals = new Arrivals();
             fleet.each(node).forEach(map -> map.listen(key, arrivals.newListener()));
             Runnable write = fleet.meter().observe(() -> writer.increment(key));
@@ -143,7 +148,7 @@ public final class MapWorkloads {
     private static Stream<Runnable> onRandomEntries(
             List<SharedMap> maps, int entries, BiConsumer<SharedMap, String> update) {
         List<String> keys = fill(maps.get(0), entries);
-        maps.forEach(SharedMap::preload);
+        maps.forEach(map -> map.preload(keys));
         return maps.stream()
                 .map(map -> () ->
                         update.accept(map, keys.get(ThreadLocalRandom.current().nextInt(entries))));

@@ -21,6 +21,9 @@ final class Meter {
     /** The nodes have a longer timeout, so that each outcome is known and the result can be verified exactly. */
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The actions that precede each turn. */
+    final List<Runnable> preparations = new ArrayList<>();
+
     private final Collection<CountingProxy> proxies;
     private final List<LongAdder> shares = new ArrayList<>();
     private final DoubleAdder operations = new DoubleAdder();
@@ -71,6 +74,7 @@ final class Meter {
         return new Trial() {
             @Override
             public double run(Duration turn) {
+                preparations.forEach(Runnable::run);
                 reset();
                 return trial.run(turn);
             }

@@ -24,8 +24,13 @@ public final class RedisFleets {
     private static final Mode.Peer<Supplier<SharedMap>> COMPARE_AND_SET =
             new Mode.Peer<>("Lua, compare-and-set", ScriptMap.Way.REMEMBERING::start);
 
-    private static final Mode.Peer<Supplier<SharedMap>> REPLICATED =
-            new Mode.Peer<>(ServiceMap.WITH_REPLICA, fleet -> ServiceMap.replicated(services(fleet)));
+    private static final Mode.Peer<Supplier<SharedMap>> COLD = new Mode.Peer<>(ServiceMap.COLD, fleet -> {
+        RedisServer redis = fleet.startRedis();
+        return ServiceMap.cold(fleet, () -> fleet.backend(redis));
+    });
+
+    private static final Mode.Peer<Supplier<SharedMap>> HAZELCAST =
+            new Mode.Peer<>("Hazelcast, `IMap.compute`", HazelcastMap::computing);
 
     private static final Mode.Peer<Supplier<SharedMap>> COMPUTING =
             new Mode.Peer<>("Redisson, `RMap.compute`", RedissonMap::computing);
@@ -42,9 +47,9 @@ public final class RedisFleets {
     public static List<Comparison> all(Mode mode) {
         List<Mode.Peer<Store>> scripts = scripts(ScriptStore::reading, ScriptStore::publishing);
         List<Mode.Peer<Supplier<SharedMap>>> hashes = List.of(
-                REPLICATED, new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start), COMPARE_AND_SET);
+                COLD, new Mode.Peer<>("HGET and compare-and-set", ScriptMap.Way.READING::start), COMPARE_AND_SET);
         List<Mode.Peer<Supplier<SharedMap>>> watching =
-                List.of(REPLICATED, new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start));
+                List.of(COLD, new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start));
         return List.of(
                 mode.compare(Workload.singleThread(), 1, ServiceStore::onRedis, scripts),
                 mode.compare(Workload.topics(), 1, ServiceStore::onRedis, scripts),
@@ -74,13 +79,13 @@ public final class RedisFleets {
     /** Returns the comparisons of Redis mode with other libraries. */
     public static List<Comparison> libraries(Mode mode) {
         List<Mode.Peer<Supplier<SharedMap>>> peers = List.of(
-                REPLICATED,
+                COLD,
                 new Mode.Peer<>("distsync, `functionsOnAnyThread`", fleet -> ServiceMap.onAnyThread(services(fleet))),
                 COMPUTING,
                 REPLACING,
                 CACHED,
                 new Mode.Peer<>("Spring Data Redis, `WATCH`", WatchedKeys::start),
-                new Mode.Peer<>("Hazelcast, `IMap.compute`", HazelcastMap::computing),
+                HAZELCAST,
                 COMPARE_AND_SET,
                 new Mode.Peer<>("Hazelcast, `EntryProcessor`", HazelcastMap::processing),
                 new Mode.Peer<>("Lua, `cjson`", ScriptMap.Way.IN_LUA::start));
@@ -88,11 +93,17 @@ public final class RedisFleets {
                 mode.compare(MapWorkloads.singleThread(), 1, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.hotKey(), 3, RedisFleets::maps, peers),
                 mode.compare(MapWorkloads.randomKeys(), 3, RedisFleets::maps, peers),
+                mode.compare(MapWorkloads.manyThreads(), 1, RedisFleets::maps, List.of(COLD, HAZELCAST)),
+                mode.compare(
+                        MapWorkloads.randomKeys().named("many-nodes", "16 threads"),
+                        10,
+                        RedisFleets::maps,
+                        List.of(COLD, HAZELCAST)),
                 mode.compare(
                         MapWorkloads.slowFunctions(),
                         3,
                         RedisFleets::maps,
-                        List.of(REPLICATED, COMPUTING, REPLACING, CACHED)),
+                        List.of(COLD, COMPUTING, REPLACING, CACHED)),
                 mode.compare(MapWorkloads.listener(), 1, RedisFleets::maps, peers),
                 mode.compare(
                         MapWorkloads.putAll(),

@@ -3,6 +3,7 @@ package io.distsync.benchmarks.keys;
 import io.distsync.benchmarks.runner.Fixture;
 import io.distsync.testsupport.redis.RedisServer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -59,7 +60,7 @@ public abstract class RedissonMap implements SharedMap {
                             .syncStrategy(LocalCachedMapOptions.SyncStrategy.UPDATE));
 
             @Override
-            public void preload() {
+            public void preload(List<String> keys) {
                 cache.preloadCache(1_000);
             }
 

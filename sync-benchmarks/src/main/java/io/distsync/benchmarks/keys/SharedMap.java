@@ -2,6 +2,7 @@ package io.distsync.benchmarks.keys;
 
 import io.distsync.benchmarks.state.AppState;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ public interface SharedMap {
     void putAll(Map<String, String> entries);
 
     /** Fills the node's copy of the map before the measurement, if the contender has one. */
-    default void preload() {}
+    default void preload(List<String> keys) {}
 
     /** Increments the counter of an existing entry, and waits until the store has the new value. */
     void increment(String key);

@@ -115,6 +115,8 @@ public final class FiguresPage {
         Stream<Figures> bothStores = Stream.concat(transfers.stream(), fleets.transfers("postgres").stream());
         LibraryTable table = fleets.libraries();
         Figures slowFunctions = fleets.slowFunctions();
+        List<Figures> manyCallers = fleets.manyCallers();
+        fill(PERFORMANCE, "many callers", MapTable.HEADER, manyCallers.stream().flatMap(MapTable::rows));
         fill(PERFORMANCE, "libraries", LibraryTable.HEADER, table.medians());
         fill(PERFORMANCE, "speed-ups", LibraryTable.SPEED_UP_HEADER, table.speedUps());
         fill(PERFORMANCE, "slow functions", MapTable.HEADER, MapTable.rows(slowFunctions));

@@ -50,12 +50,12 @@ final class FleetRuns {
         this.out = out;
     }
 
-    /** The random keys come first, because they have enough calls to get the code of each contender compiled. */
+    /** The random keys come first, because they have enough calls to get the code compiled, also in Hazelcast's member. */
     LibraryTable libraries() {
-        Figures randomKeys = measure(find(LIBRARIES + "keys", 3, DELAY), new Rounds(15, 5, turn));
-        Figures hotKey = measure(find(LIBRARIES + "hot-key", 3, DELAY), new Rounds(4, 5, turn));
+        Figures randomKeys = measure(find(LIBRARIES + "keys", 3, DELAY), new Rounds(10, 5, turn));
+        Figures hotKey = measure(find(LIBRARIES + "hot-key", 3, DELAY), new Rounds(1, 5, turn));
         new Rounds(0, 6, turn).run(find(LIBRARIES + "listener", 1, Duration.ZERO));
-        Rounds brief = new Rounds(3, 5, turn.dividedBy(2));
+        Rounds brief = new Rounds(1, 5, turn.dividedBy(2));
         return new LibraryTable(
                 measure(find(LIBRARIES + "single-thread", 1, DELAY), brief),
                 hotKey,
@@ -63,9 +63,14 @@ final class FleetRuns {
                 measure(find(LIBRARIES + "listener", 1, DELAY), brief));
     }
 
-    /** Follows {@link #libraries}, which gets the code compiled. */
+    List<Figures> manyCallers() {
+        return List.of(
+                measure(find(LIBRARIES + "many-threads", 1, DELAY), new Rounds(1, 5, turn)),
+                measure(find(LIBRARIES + "many-nodes", 10, DELAY), new Rounds(1, 5, turn)));
+    }
+
     Figures slowFunctions() {
-        return measure(find(LIBRARIES + "slow-functions", 3, DELAY), new Rounds(2, 5, turn));
+        return measure(find(LIBRARIES + "slow-functions", 3, DELAY), new Rounds(1, 5, turn));
     }
 
     /** Each call first runs without a delay, to get its code compiled. */
@@ -77,16 +82,15 @@ final class FleetRuns {
                 .toList();
         names.forEach(name -> new Rounds(0, 5, turn).run(find(name, 1, Duration.ZERO)));
         return names.stream()
-                .map(name -> measure(find(name, 1, DELAY), new Rounds(2, 5, turn)))
+                .map(name -> measure(find(name, 1, DELAY), new Rounds(1, 5, turn)))
                 .toList();
     }
 
     List<Figures> randomKeys() {
         List<Figures> rows = new ArrayList<>();
         for (String name : RANDOM_KEYS) {
-            new Rounds(0, 15, turn).run(find(name, 3, Duration.ZERO));
             for (int nodes : List.of(1, 3, 10)) {
-                rows.add(measure(find(name, nodes, DELAY), new Rounds(5, 5, turn)));
+                rows.add(measure(find(name, nodes, DELAY), new Rounds(1, 5, turn)));
             }
         }
         return rows;
@@ -95,15 +99,14 @@ final class FleetRuns {
     /** Follows {@link #randomKeys}, which gets the code compiled. */
     List<Figures> randomArrivals() {
         return Stream.of(50, 99)
-                .map(percentile -> measure(find("redis-arrivals-" + percentile, 1, DELAY), new Rounds(2, 5, turn)))
+                .map(percentile -> measure(find("redis-arrivals-" + percentile, 1, DELAY), new Rounds(1, 5, turn)))
                 .toList();
     }
 
     /** Returns the figures with one hot account, and with random accounts. */
     List<Figures> transfers(String store) {
-        new Rounds(0, 15, turn).run(find(store + "-transfers", 3, Duration.ZERO));
         return Stream.of("-transfers-hot", "-transfers")
-                .map(workload -> measure(find(store + workload, 3, DELAY), new Rounds(5, 5, turn)))
+                .map(workload -> measure(find(store + workload, 3, DELAY), new Rounds(1, 5, turn)))
                 .toList();
     }
 

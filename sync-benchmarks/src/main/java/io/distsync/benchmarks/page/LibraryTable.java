@@ -16,10 +16,10 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
             |---|---|---|---|---|""";
 
     static final String SPEED_UP_HEADER = """
-            | Contender | One thread | Hot key | Random keys | Listener | Random keys with a replica |
+            | Contender | One thread | Hot key | Random keys | Listener | Random keys, cold |
             |---|---|---|---|---|---|""";
 
-    /** Returns the medians of all contenders. After the first two rows, one is bold if it is better than that of distsync without a replica. */
+    /** Returns the medians of all contenders. After the first two rows, one is bold if it is better than that of distsync with a warm cache. */
     Stream<String> medians() {
         return contendersFrom(0)
                 .map(contender -> row(
@@ -33,7 +33,7 @@ record LibraryTable(Figures singleThread, Figures hotKey, Figures randomKeys, Fi
     Stream<String> speedUps() {
         return contendersFrom(MapTable.FIRST_PEER)
                 .map(peer -> row(nameOf(peer), figures -> MapTable.speedUp(figures, 0, peer)) + " "
-                        + MapTable.speedUp(randomKeys, MapTable.REPLICA, peer) + " |");
+                        + MapTable.speedUp(randomKeys, MapTable.COLD, peer) + " |");
     }
 
     static double speed(Figures figures, int contender) {

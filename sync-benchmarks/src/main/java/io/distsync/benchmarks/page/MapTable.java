@@ -5,14 +5,14 @@ import io.distsync.benchmarks.runner.Figures;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Formats the comparisons of maps. Their first two contenders are distsync without and with a replica. */
+/** Formats the comparisons of maps. Their first two contenders are distsync with a warm and a cold cache. */
 final class MapTable {
 
     static final String HEADER = """
-            | Workload | Contender | Result | Round trips | Speed-up of distsync | With a replica |
+            | Workload | Contender | Result | Round trips | Speed-up, warm | Speed-up, cold |
             |---|---|---|---|---|---|""";
 
-    static final int REPLICA = 1;
+    static final int COLD = 1;
     static final int FIRST_PEER = 2;
 
     private MapTable() {}
@@ -27,7 +27,7 @@ final class MapTable {
                             figures.median(row),
                             MeasuredRow.round(cost.calls() / cost.operations()),
                             speedUp(figures, 0, row),
-                            speedUp(figures, REPLICA, row));
+                            speedUp(figures, COLD, row));
         });
     }
 

@@ -59,13 +59,15 @@ public final class PostgresFleets {
     }
 
     private Comparison onMaps(Workload<Supplier<SharedMap>> workload, String peer) {
-        Function<Fleet, Supplier<SyncService>> services = nodes(Database::service);
         return mode.compare(
                 workload,
                 3,
-                services.andThen(ServiceMap::of),
+                nodes(Database::service).andThen(ServiceMap::of),
                 List.of(
-                        new Mode.Peer<>(ServiceMap.WITH_REPLICA, services.andThen(ServiceMap::replicated)),
+                        new Mode.Peer<>(
+                                ServiceMap.COLD,
+                                fleet -> ServiceMap.cold(
+                                        fleet, nodes(Database::backend).apply(fleet))),
                         new Mode.Peer<>(peer, nodes(OptimisticTable::open))));
     }
 

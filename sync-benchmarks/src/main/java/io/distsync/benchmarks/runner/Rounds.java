@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
  * Runs the contenders of a comparison in this JVM. Each contender has one turn in each round. Every second round
  * reverses the order, which cancels out a drift in the speed of the machine.
  *
- * @param warmUp the number of initial rounds whose figures are discarded
+ * @param warmUp the number of initial rounds whose figures are discarded. Unless it is 0, a {@link CompilerWarmUp} follows them
  * @param measured the number of rounds whose figures count
  * @param turn the duration of one turn
  */
@@ -46,23 +46,28 @@ public record Rounds(int warmUp, int measured, Duration turn) {
                     .toList();
             List<Entrant> order = new ArrayList<>(entrants);
             for (int round = 0; startsRound.test(round); round++) {
-                order.forEach(entrant -> entrant.takeTurn(turn));
+                if (round == skipped && skipped > 0) {
+                    CompilerWarmUp.OF_THIS_JVM.run(
+                            order.stream()
+                                    .<Runnable>map(entrant -> () -> entrant.takeTurn(turn, false))
+                                    .toList(),
+                            turn);
+                }
+                boolean counts = round >= skipped;
+                order.forEach(entrant -> entrant.takeTurn(turn, counts));
                 Collections.reverse(order);
             }
             entrants.forEach(Entrant::verify);
             return new Figures(
                     comparison,
+                    entrants.stream().map(Entrant::turns).toList(),
                     entrants.stream()
-                            .map(entrant ->
-                                    entrant.turns().stream().skip(skipped).toList())
-                            .toList(),
-                    entrants.stream()
-                            .flatMap(entrant -> entrant.costs().stream().skip(skipped).reduce(Cost::plus).stream())
+                            .flatMap(entrant -> entrant.costs().stream().reduce(Cost::plus).stream())
                             .toList());
         }
     }
 
-    /** A contender's trial and the figures of its turns. */
+    /** A contender's trial and the figures of its measured turns. */
     private record Entrant(String label, Trial trial, List<Double> turns, List<Cost> costs) {
 
         static Entrant setUp(Comparison comparison, Contender contender, Fixture fixture) {
@@ -74,10 +79,13 @@ public record Rounds(int warmUp, int measured, Duration turn) {
             }
         }
 
-        void takeTurn(Duration turn) {
+        void takeTurn(Duration turn, boolean counts) {
             try {
-                turns.add(trial.run(turn));
-                trial.cost().ifPresent(costs::add);
+                double figure = trial.run(turn);
+                if (counts) {
+                    turns.add(figure);
+                    trial.cost().ifPresent(costs::add);
+                }
             } catch (RuntimeException e) {
                 throw new IllegalStateException(label + ": a turn failed", e);
             }

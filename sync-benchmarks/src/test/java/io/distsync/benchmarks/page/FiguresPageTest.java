@@ -72,7 +72,7 @@ class FiguresPageTest {
     void libraryTableMarksHigherRatesAndShorterTimesOfThePeers() {
         assertThat(libraries().medians())
                 .contains(
-                        "| distsync with a replica | 3/s | 3/s | 3/s | 0.003 µs |",
+                        "| distsync, cold | 3/s | 3/s | 3/s | 0.003 µs |",
                         "| Redisson | 1/s | 1/s | 1/s | **0.001 µs** |",
                         "| Lua | **8/s** | **8/s** | **8/s** | 0.008 µs |");
     }
@@ -86,7 +86,7 @@ class FiguresPageTest {
     }
 
     @Test
-    void speedUpsReferToDistsyncWithoutAndWithAReplica() {
+    void speedUpsReferToAWarmAndAColdCache() {
         assertThat(MapTable.rows(libraries().randomKeys()))
                 .contains("|  | Hazelcast | 4/s | 2.5 | 0.5 (0.5–0.5) | 0.75 (0.75–0.75) |");
     }
@@ -102,13 +102,7 @@ class FiguresPageTest {
 
     private static LibraryTable libraries() {
         List<Contender> contenders = named(
-                "distsync",
-                "distsync with a replica",
-                "distsync, option",
-                "Redisson",
-                "Hazelcast",
-                "EntryProcessor",
-                "Lua");
+                "distsync", "distsync, cold", "distsync, option", "Redisson", "Hazelcast", "EntryProcessor", "Lua");
         List<List<Double>> values =
                 Stream.of(2.0, 3.0, 5.0, 1.0, 4.0, 9.0, 8.0).map(List::of).toList();
         List<Cost> costs = Collections.nCopies(values.size(), new Cost(10, 25, 0, 3, 0, 1, List.of()));
