@@ -1,5 +1,6 @@
 package io.distsync.backend.faults;
 
+import io.distsync.backend.Payload;
 import io.distsync.error.SyncException;
 import io.distsync.version.Version;
 import java.io.File;
@@ -81,6 +82,11 @@ final class ReleaseLoader extends URLClassLoader {
                     .filter(each -> ((Enum<?>) each).name().equals(constant.name()))
                     .findAny()
                     .orElseThrow();
+        }
+        if (value instanceof Payload payload) {
+            Method ofBytes = ReflectionSupport.findMethod(twin(Payload.class, target), "ofBytes", byte[].class)
+                    .orElseThrow();
+            return ReflectionSupport.invokeMethod(ofBytes, null, (Object) payload.bytes());
         }
         if (value instanceof Record) {
             return copy(value, target);

@@ -122,6 +122,11 @@ class AheadOfTimeTest {
                 .isEqualTo("DeclaredTopics[names=[as-interface, as-nested, as-record]]");
     }
 
+    /** Spring generates the proxy of a configuration class once in a JVM, so only the first application has it. */
+    private static Path proxies() {
+        return classesOf(AheadOfTimeApplication.class);
+    }
+
     private static Path classesOf(Class<?> application) {
         return outputDirectory.resolve(application.getSimpleName()).resolve("classes");
     }
@@ -152,7 +157,7 @@ class AheadOfTimeTest {
                 Stream<Path> all = Files.walk(sources)) {
             List<Path> generated =
                     all.filter(path -> path.toString().endsWith(".java")).toList();
-            String classPath = classes + File.pathSeparator + CLASS_PATH; // with the generated proxies
+            String classPath = CLASS_PATH + File.pathSeparator + proxies();
             List<String> options = List.of("-proc:none", "-nowarn", "-cp", classPath, "-d", classes.toString());
             boolean compiled = compiler.getTask(
                             diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(generated))
@@ -163,7 +168,8 @@ class AheadOfTimeTest {
 
     /** Uses one class loader for all classes, because generated classes need package access to library classes. */
     private static Object call(Class<?> application, String name, Object... arguments) throws Exception {
-        List<URL> path = new ArrayList<>(List.of(classesOf(application).toUri().toURL()));
+        List<URL> path = new ArrayList<>(List.of(
+                classesOf(application).toUri().toURL(), proxies().toUri().toURL()));
         for (String each : CLASS_PATH.split(File.pathSeparator, -1)) {
             path.add(new File(each).toURI().toURL());
         }
