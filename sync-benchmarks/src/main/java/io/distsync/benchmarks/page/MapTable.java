@@ -25,7 +25,7 @@ final class MapTable {
                             row == 0 ? figures.comparison().workload() : "",
                             figures.comparison().contenders().get(row).name(),
                             figures.median(row),
-                            MeasuredRow.round(cost.calls() / cost.operations()),
+                            cost.calls() == 0 ? "" : MeasuredRow.round(cost.calls() / cost.operations()),
                             speedUp(figures, 0, row),
                             speedUp(figures, COLD, row));
         });
