@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node believes about an entry: what the store or a view has shown, or the <i>pending</i> result of an earlier write. It may be
+ * The assumed state of an entry. It stems from the store or a view, or is the <i>pending</i> result of an earlier write. It may be
  * wrong, because a commit checks each guess that it relies on. A function runs again only if a guess is another object.
  */
 final class Guess {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write does if its guesses are right: its checks, its mutations and its outcome.
+ * The checks, the mutations and the outcome of a write whose guesses are right.
  *
  * @param <R> the type of the write's result
  */
@@ -24,7 +24,7 @@ final class Plan<R> {
     private static final int UNWRITTEN = -1;
 
     /**
-     * What the store has made of a plan.
+     * The result of a plan that the store has applied.
      *
      * @param entry the state of the first key after the write, or {@code null} if the write has neither read nor changed it
      * @param changes the change of each mutation, or {@code null} for one without effect

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicWrites implements Steps {
 
-    /* Threads. The monitor of this object guards all state of the writes. There is no thread for sending: whoever ends a step sends. */
+    /* Threads. The monitor of this object guards all state of the writes. The thread that ends a step sends the next request. */
 
     /** After this many requests that are answered at once, a thread leaves the writes of others to the dispatcher. */
     private static final int MAX_ROUNDS = 16;
