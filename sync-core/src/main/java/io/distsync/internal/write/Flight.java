@@ -23,7 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.IntPredicate;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,9 @@ final class Flight {
             return changes;
         }
     }
+
+    /** Stands for all parts that the store has not skipped. */
+    static final int APPLIED = -1;
 
     private final TopicClient<?> client;
     private final int maxWrites;
@@ -255,16 +259,22 @@ final class Flight {
         return Objects.requireNonNull(commit);
     }
 
-    /** Moves the writes of some parts to a flight of their own, as if they had been sent alone. */
-    Flight select(IntPredicate isSelected) {
-        Flight selected = new Flight(client, entryBytes, grant);
+    int partOf(Check check) {
+        return Objects.requireNonNull(parts).of(check);
+    }
+
+    /** Moves the writes to flights of their own, as if they had been sent alone: first the {@link #APPLIED} ones, and then each skipped part. */
+    SortedMap<Integer, Flight> split(Set<Integer> skipped) {
+        SortedMap<Integer, Flight> flights = new TreeMap<>(Map.of(APPLIED, new Flight(client, entryBytes, grant)));
         for (int i = 0; i < members.size(); i++) {
-            if (isSelected.test(Objects.requireNonNull(parts).of(i))) {
-                selected.add(members.get(i).write());
-            }
+            int part = Objects.requireNonNull(parts).of(i);
+            flights.computeIfAbsent(
+                            skipped.contains(part) ? part : APPLIED, absent -> new Flight(client, entryBytes, grant))
+                    .add(members.get(i).write());
         }
-        selected.seal(commit().request(), commit().known(), commit().options(), false);
-        return selected;
+        Commit whole = commit();
+        flights.values().forEach(each -> each.seal(whole.request(), whole.known(), whole.options(), false));
+        return flights;
     }
 
     Write<?> first() {

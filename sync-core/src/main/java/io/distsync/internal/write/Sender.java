@@ -19,10 +19,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,14 +228,16 @@ final class Sender {
             // The store remembers a commit that has changed something, so a delayed copy cannot apply the skipped
             // parts.
             CommitState state = hasEffect(partial.applied()) ? CommitState.IN_FLIGHT : before;
-            land(flight.select(part -> !partial.skipped().contains(part)), state, partial.applied());
-            for (int skipped : new TreeSet<>(partial.skipped())) {
-                Flight part = flight.select(each -> each == skipped);
-                List<FailedCheck> failed = partial.failed().stream()
-                        .filter(each -> part.commit().checks().contains(each.check()))
-                        .toList();
-                land(part, state, new Conflict(reply.head(), failed, Page.NOTHING));
-            }
+            Map<Integer, List<FailedCheck>> failed =
+                    partial.failed().stream().collect(Collectors.groupingBy(each -> flight.partOf(each.check())));
+            flight.split(partial.skipped())
+                    .forEach((number, part) -> land(
+                            part,
+                            state,
+                            number == Flight.APPLIED
+                                    ? partial.applied()
+                                    : new Conflict(
+                                            reply.head(), failed.getOrDefault(number, List.of()), Page.NOTHING)));
         }
 
         private void land(Flight part, CommitState before, CommitResult reply) {

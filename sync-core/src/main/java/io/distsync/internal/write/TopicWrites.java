@@ -21,6 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +52,12 @@ final class TopicWrites implements Steps {
     /** After this many requests that are answered at once, a thread leaves the writes of others to the dispatcher. */
     private static final int MAX_ROUNDS = 16;
 
-    /**
+    /*
      * In local mode, a queue of parked threads would never dissolve, because waking one takes longer than many updates. A caller therefore
-     * pauses a few times before it waits for the monitor or joins a busy slot.
+     * pauses a few times before it waits for the monitor or joins a busy slot. One caller does so at a time, and the others sleep.
      */
-    private static final long[] PAUSE_NANOS = {
-        20_000, 200_000, 1_000_000, 4_000_000, 4_000_000, 4_000_000, 4_000_000, 4_000_000
-    };
+    private static final int MAX_PAUSES = 8;
+    private static final long PAUSE_NANOS = 20_000;
 
     private final TopicClient<?> client;
     final Requests requests;
@@ -75,6 +76,7 @@ final class TopicWrites implements Steps {
     private final AtomicInteger stepping = new AtomicInteger();
 
     private final AtomicInteger pausing = new AtomicInteger();
+    private final Semaphore pauser = new Semaphore(1);
 
     /** The durations of the last two functions that had waited. */
     private volatile long lastRunNanos;
@@ -98,18 +100,25 @@ final class TopicWrites implements Steps {
 
     /** Submits the write and waits for its outcome. */
     <R> R run(Write<R> write) {
+        submit(write);
+        return finish(write);
+    }
+
+    /** Begins a blocking call, which the same thread must {@link #finish}. A write without inputs proceeds meanwhile. */
+    void submit(Write<?> write) {
         BlockingWrites.check(write);
         write.markBlocking();
         write.caller = Thread.currentThread();
         write.mayStarve = Carriers.mayStarveCurrentThread();
         GrantScope holder = write.hasFunction ? client.context().holders().current() : null;
         write.grant = holder == null ? 0 : holder.grant();
-        if (admit(write)) {
-            if (!join(write, !client.isRemote())) {
-                pauseAndJoin(write);
-            }
-            serve(write);
+        if (admit(write) && !join(write, !client.isRemote())) {
+            pauseAndJoin(write);
         }
+    }
+
+    <R> R finish(Write<R> write) {
+        serve(write);
         R result = write.await();
         client.watchForRollback(result);
         return result;
@@ -117,12 +126,19 @@ final class TopicWrites implements Steps {
 
     private void pauseAndJoin(Write<?> write) {
         pausing.incrementAndGet();
+        boolean mayPause = false;
+        try {
+            mayPause = pauser.tryAcquire(client.context().settings().timeout().toNanos() / 10, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         try {
             int pauses = 0;
             do {
-                LockSupport.parkNanos(this, PAUSE_NANOS[pauses++]);
-            } while (!join(write, pauses < PAUSE_NANOS.length));
+                LockSupport.parkNanos(this, PAUSE_NANOS);
+            } while (!join(write, mayPause && ++pauses < MAX_PAUSES));
         } finally {
+            pauser.release(mayPause ? 1 : 0);
             pausing.decrementAndGet();
         }
     }

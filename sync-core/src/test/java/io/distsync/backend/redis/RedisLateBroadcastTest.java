@@ -120,8 +120,8 @@ class RedisLateBroadcastTest extends RedisTestCase {
         writer.write(100, 50, 10, 250);
 
         assertThat(Long.parseLong(String.valueOf(server.call("GET", FALLBACKS))))
-                .as("one for each generation of the request memory")
-                .isBetween(5L, 6L);
+                .as("at most one, for the mark of the burst")
+                .isBetween(0L, 1L);
     }
 
     @Test
