@@ -84,7 +84,7 @@ public record BackendInfo(
     /**
      * The key of the {@linkplain #details detail} by which a backend declares that its settings let a failover lose
      * acknowledged commits. The value names the loss and its remedy, such as "acknowledged commits, unless
-     * sync.redis.replicas is set". The health details of an application with an event store then contain a warning.
+     * sync.redis.replicas is positive". The health details of an application with an event store then contain a warning.
      */
     public static final String FAILOVER_LOSES = "failoverLoses";
 

@@ -1,5 +1,7 @@
 package io.distsync.backend.kafka;
 
+import org.apache.kafka.common.config.ConfigDef;
+import java.util.List;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
 import java.time.Duration;
@@ -163,6 +165,14 @@ final class ClientConfig {
         return config;
     }
 
+    /** Returns the addresses at which a new admin client looks for brokers. */
+    List<String> bootstrapServers() {
+        String name = AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG;
+        List<?> servers = (List<?>)
+                ConfigDef.parseType(name, connection(admin).getOrDefault(name, List.of()), ConfigDef.Type.LIST);
+        return servers.stream().map(String::valueOf).toList();
+    }
+
     Admin admin() {
         return Admin.create(adminConfig());
     }
@@ -260,6 +270,8 @@ final class ClientConfig {
         config.put(AdminClientConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 1_000);
         config.put(AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, 50);
         config.put(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 1_000);
+        // Kafka's recovery logs thousands of lines a second during an outage. KafkaBroadcaster replaces the clients instead.
+        config.put("metadata.recovery.strategy", "none");
         return config;
     }
 

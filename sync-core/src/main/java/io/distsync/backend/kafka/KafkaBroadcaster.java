@@ -30,17 +30,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates and closes the Kafka clients, and connects the outbox to the {@link Publisher} and the {@link RecordFeed}.
+ *
+ * <p>A long outage closes the clients. New ones start when a {@link BrokerProbe} succeeds, and so find brokers at other addresses.
  */
 final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
 
     /*
-     * Threads. The starting thread creates the clients. If no broker name resolves yet, the scheduler retries. The
+     * Threads. The starting thread creates the clients. The scheduler retries that, and replaces them. The
      * monitor guards the subscription counts, the closed flag and writes of "components", which any thread may read.
      */
 
     private static final Logger log = LoggerFactory.getLogger(KafkaBroadcaster.class);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final int MAX_DOUBLINGS = 5;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClientConfig clients;
@@ -49,13 +52,18 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     private final Scheduler scheduler;
     private final TimeSource time;
     private final Disagreements disagreements;
-    private final Instant startedAt;
     private final CompletableFuture<Void> firstInspection = new CompletableFuture<>();
     private final Map<String, Integer> followers = new HashMap<>();
     private volatile @Nullable Components components;
     private boolean closed;
 
-    /** Why the clients do not exist yet. */
+    /** The start of the outage during which no clients exist. */
+    private volatile @Nullable Instant unreachableSince;
+
+    /** The number of times that new clients have reached no broker. Each doubles the time until the next ones. */
+    private int futileAttempts;
+
+    /** Why no clients exist. */
     private volatile @Nullable String creationProblem;
 
     /** The parts that need Kafka clients. */
@@ -115,7 +123,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
         this.scheduler = scheduler;
         this.time = time;
         this.disagreements = disagreements;
-        startedAt = time.instant();
+        unreachableSince = time.instant();
     }
 
     /**
@@ -139,19 +147,58 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     }
 
     private void retry(Outbox outbox) {
+        List<String> servers = clients.bootstrapServers();
         try {
-            open(outbox);
+            if (isClosed()) {
+                return;
+            } else if (servers.isEmpty() || servers.stream().anyMatch(BrokerProbe::mayRespond)) {
+                open(outbox);
+            } else {
+                scheduler.schedule(() -> retry(outbox), RETRY);
+            }
         } catch (RuntimeException e) {
             ClientConfig.logCreationFailure(log, e);
-            scheduler.schedule(() -> retry(outbox), RETRY);
+            scheduler.schedule(() -> retry(outbox), doubled(RETRY));
+            futileAttempts++;
         }
+    }
+
+    private void watch(Components made, Outbox outbox) {
+        BrokerHeartbeat heartbeat = made.heartbeat();
+        futileAttempts = heartbeat.isReachable() ? 0 : futileAttempts;
+        if (heartbeat.isSilentFor(doubled(BrokerHeartbeat.PATIENCE)) && withdraw(made)) {
+            futileAttempts++;
+            made.close();
+            retry(outbox);
+        } else if (!isClosed()) {
+            scheduler.schedule(() -> watch(made, outbox), RETRY);
+        }
+    }
+
+    private Duration doubled(Duration first) {
+        return first.multipliedBy(1L << Math.min(futileAttempts, MAX_DOUBLINGS));
+    }
+
+    private synchronized boolean withdraw(Components made) {
+        Instant since = made.heartbeat().unreachableSince();
+        if (closed || since == null) {
+            return false;
+        }
+        unreachableSince = since;
+        creationProblem = made.clientProblem();
+        components = null;
+        return true;
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     /** Creates the clients outside the monitor, because their DNS lookups may block. */
     private void open(Outbox outbox) {
         Admin admin = create(clients.describeAdmin(), clients::admin);
         BrokerHeartbeat heartbeat =
-                new BrokerHeartbeat(clients.describeAdmin(), admin, settings.heartbeat(), scheduler, time, startedAt);
+                new BrokerHeartbeat(clients.describeAdmin(), admin, settings.heartbeat(), scheduler, time, unreachableSince);
         List<ClientCheck> checks = new ArrayList<>();
         Producer<byte[], byte[]> producer = null;
         try {
@@ -185,6 +232,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
             heartbeat.beat();
             checks.forEach(ClientCheck::beat);
             kafkaTopics.start();
+            scheduler.schedule(() -> watch(made, outbox), RETRY);
         } else {
             made.close();
         }
@@ -269,7 +317,7 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     Broadcast info(Outbox outbox) {
         Components now = components;
         if (now == null) {
-            return new Broadcast("kafka", startedAt, outbox.waiting(), join(creationProblem, outbox.problem()));
+            return new Broadcast("kafka", unreachableSince, outbox.waiting(), join(creationProblem, outbox.problem()));
         }
         String topicProblem = now.kafkaTopics().problem();
         return new Broadcast(

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis;
 
+import io.distsync.backend.redis.internal.connection.NoServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.redis.internal.connection.Server;
@@ -55,44 +56,5 @@ class DueSlotsTest {
 
         assertThat(only.nextRound()).containsExactly(names.slot("any"));
         assertThat(only.nextRound()).containsExactly(names.slot("any"));
-    }
-
-    private static final class NoServers implements Topology {
-
-        @Override
-        public void start() {}
-
-        @Override
-        public @Nullable Server at(int slot) {
-            return null;
-        }
-
-        @Override
-        public CompletionStage<Void> initialized() {
-            return new CompletableFuture<>();
-        }
-
-        @Override
-        public void refreshSoon() {}
-
-        @Override
-        public @Nullable Instant unreachableSince() {
-            return null;
-        }
-
-        @Override
-        public boolean mayRespond() {
-            return false;
-        }
-
-        @Override
-        public Map<String, String> details() {
-            return Map.of();
-        }
-
-        @Override
-        public CompletableFuture<Void> close() {
-            return CompletableFuture.completedFuture(null);
-        }
     }
 }

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 class RedisConfirmationsTest extends DurableRedisTestCase {
 
     @Test
-    void backendDeclaresLossesUnlessItWaitsForReplicas() {
-        try (SyncBackend plain = builder().build();
+    void backendDeclaresLossesIfItNeverWaitsForReplicas() {
+        try (SyncBackend plain = builder().waitForReplicas(0, Duration.ofMillis(300)).build();
                 SyncBackend replicated =
                         builder().waitForReplicas(1, Duration.ofMillis(300)).build()) {
             assertThat(plain.info().details()).containsKey(BackendInfo.FAILOVER_LOSES);
@@ -78,17 +78,16 @@ class RedisConfirmationsTest extends DurableRedisTestCase {
                     .mapToObj(i -> replicated.commit(addition(i)).toCompletableFuture())
                     .toList();
 
-            assertThat(answer(replicated.read("t0", Selection.keys("n"))).entries())
-                    .as("the read follows the commits but does not wait for their confirmation")
-                    .hasSize(1);
+            eventually("a read shows the first commit before its confirmation")
+                    .until(() -> !answer(replicated.read("t0", Selection.keys("n"))).entries().isEmpty());
             assertThat(commits).noneMatch(CompletableFuture::isDone);
             replica.call("REPLICAOF", "127.0.0.1", String.valueOf(server.port()));
 
             commits.forEach(commit -> assertThat(answer(commit)).isInstanceOf(Committed.class));
             assertThat(replica.call("HGET", "kv:{t19}", "pn")).isEqualTo("1");
             assertThat(String.valueOf(server.call("INFO", "commandstats")))
-                    .as("one WAIT for the first commit and one for all later commits")
-                    .contains("cmdstat_wait:calls=2,");
+                    .as("one WAIT for each of the first two commits, and one for all later commits")
+                    .contains("cmdstat_wait:calls=3,");
         }
     }
 

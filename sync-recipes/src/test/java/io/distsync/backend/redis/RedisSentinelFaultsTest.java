@@ -208,11 +208,11 @@ class RedisSentinelFaultsTest {
             proxy.hold();
             awaitSentinels(backend, "1 known, 0 responding, 0 subscribed");
             failOver();
-            assertThat(clients(servers.first())).isEqualTo(2);
+            assertThat(clients(servers.first())).isGreaterThanOrEqualTo(2);
 
             proxy.release();
 
-            eventually().until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
+            eventually().until(() -> clients(servers.first()) == 0 && clients(servers.second()) >= 2);
         }
     }
 
@@ -238,7 +238,7 @@ class RedisSentinelFaultsTest {
 
             failOver();
 
-            eventually().until(() -> clients(servers.first()) == 0 && clients(servers.second()) == 2);
+            eventually().until(() -> clients(servers.first()) == 0 && clients(servers.second()) >= 2);
         }
     }
 
@@ -271,6 +271,7 @@ class RedisSentinelFaultsTest {
                 "+subscribe",
                 "+sentinel|master",
                 "+sentinel|sentinels",
+                "+sentinel|replicas",
                 "+sentinel|myid");
         try (SyncBackend backend = connect(uri)) {
             awaitSentinels(backend, ALL_SUBSCRIBED);

@@ -73,7 +73,8 @@ public record SyncProperties(
                     "sync.max-payload-size", maxPayloadSize, "must be from 1KB to 512MB");
         }
         requireAtLeast("sync.max-conflicts", maxConflicts, 1);
-        if (redis.replicas() > 0 && redis.replicaTimeout().compareTo(heartbeat) > 0) {
+        Integer replicas = redis.replicas();
+        if (replicas != null && replicas > 0 && redis.replicaTimeout().compareTo(heartbeat) > 0) {
             throw new InvalidSyncPropertyException(
                     "sync.redis.replica-timeout",
                     format(redis.replicaTimeout()),
@@ -239,8 +240,8 @@ public record SyncProperties(
     /**
      * Redis properties.
      *
-     * @param replicas Number of Redis replicas that must confirm a commit before it is acknowledged. Reduces the risk
-     *     of losing commits in a failover. From 0 to 100.
+     * @param replicas Number of Redis replicas that must confirm a commit before it is acknowledged. Defaults to one while
+     *     the primary lists one as online. From 0 (never wait) to 100.
      * @param replicaTimeout Time to wait for Redis replicas to confirm a commit. An unconfirmed commit is retried, and
      *     its outcome is reported as unknown if no retry succeeds. From 1ms to sync.heartbeat.
      * @param startTimeout Maximum time to wait at startup for the first connection. The wait ends early if Redis is
@@ -252,7 +253,7 @@ public record SyncProperties(
      * @param allowEviction Whether to accept a Redis with maxmemory and an allkeys policy, which can evict any state or lock.
      */
     public record Redis(
-            @DefaultValue("0") int replicas,
+            @Nullable Integer replicas,
             @DefaultValue("500ms") Duration replicaTimeout,
             @DefaultValue("30s") Duration startTimeout,
             @DefaultValue("false") boolean sharded,
@@ -261,7 +262,7 @@ public record SyncProperties(
 
         /** Rejects invalid values with an {@link InvalidSyncPropertyException}. */
         public Redis {
-            checkRange("sync.redis.replicas", replicas, 0, 100);
+            checkRange("sync.redis.replicas", replicas == null ? 0 : replicas, 0, 100);
             checkRange("sync.redis.replica-timeout", replicaTimeout, Duration.ofMillis(1), Duration.ofMinutes(1));
             checkRange("sync.redis.start-timeout", startTimeout, Duration.ZERO, Duration.ofMinutes(5));
             if (sharded && !allowUndetectedFailovers) {

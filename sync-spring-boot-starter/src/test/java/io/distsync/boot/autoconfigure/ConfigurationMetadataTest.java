@@ -55,7 +55,6 @@ class ConfigurationMetadataTest {
             Map.entry("sync.health.down-after", "10s"),
             Map.entry("sync.metrics.max-topics", "100"),
             Map.entry("sync.observation.enabled", "none"),
-            Map.entry("sync.redis.replicas", "0"),
             Map.entry("sync.redis.replica-timeout", "500ms"),
             Map.entry("sync.kafka.create-topics", "true"),
             Map.entry("sync.kafka.outbox-limit", "128MB"),

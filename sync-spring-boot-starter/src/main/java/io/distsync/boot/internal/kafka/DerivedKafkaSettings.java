@@ -29,6 +29,9 @@ final class DerivedKafkaSettings {
     /** Finds the settings for brokers and credentials, including the key of Spring Boot's SSL bundle. */
     private static final Pattern CONNECTION = Pattern.compile("\\b(bootstrap|security|sasl|ssl)\\.");
 
+    /** The address that Spring Boot gives a client without one. */
+    private static final Set<String> DEFAULT_ADDRESS = Set.of("localhost:9092");
+
     // Not a record, because the generated toString() would expose passwords.
 
     private final Map<String, Object> admin;
@@ -37,9 +40,27 @@ final class DerivedKafkaSettings {
 
     private DerivedKafkaSettings(
             Map<String, Object> admin, Map<String, Object> producer, Map<String, Object> consumer) {
-        this.admin = admin;
+        this.admin = completed(admin, producer);
         this.producer = producer;
         this.consumer = consumer;
+    }
+
+    /**
+     * An application that only sends and receives records needs no working {@link KafkaAdmin}. Unless that has an address of its own, it
+     * therefore takes the connection settings that it lacks from the producer.
+     */
+    private static Map<String, Object> completed(Map<String, Object> admin, Map<String, Object> producer) {
+        String address = ProducerConfig.BOOTSTRAP_SERVERS_CONFIG;
+        if (!normalized(address, admin).equals(DEFAULT_ADDRESS) && differs(address, List.of(admin, producer))) {
+            return admin;
+        }
+        Map<String, Object> settings = new HashMap<>(admin);
+        producer.forEach((name, value) -> {
+            if (CONNECTION.matcher(name).find() || name.startsWith("config.providers")) {
+                settings.merge(name, value, (own, ofProducer) -> name.equals(address) ? ofProducer : own);
+            }
+        });
+        return Map.copyOf(settings);
     }
 
     static DerivedKafkaSettings of(

@@ -202,9 +202,10 @@ public final class DerivedRedisClient implements AutoCloseable {
     /** Returns a backend builder with the application's settings. Close the backend before this client. */
     public RedisSyncBackend.Builder backend(SyncProperties properties, TimeSource time) {
         RedisSyncBackend.Builder builder = backend.get();
-        if (properties.redis().replicas() > 0) {
-            builder.waitForReplicas(
-                    properties.redis().replicas(), properties.redis().replicaTimeout());
+        Integer replicas = properties.redis().replicas();
+        builder.replicaTimeout(properties.redis().replicaTimeout());
+        if (replicas != null) {
+            builder.waitForReplicas(replicas, properties.redis().replicaTimeout());
         }
         if (properties.redis().allowEviction()) {
             builder.allowEviction();

@@ -1,5 +1,6 @@
 package io.distsync.boot.internal.kafka;
 
+import java.util.stream.Stream;
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -334,6 +335,19 @@ class KafkaServerModeTest {
                             "spring.kafka.security.protocol=SASL_PLAINTEXT",
                             "spring.kafka.properties.sasl.mechanism=PLAIN");
             runner.withPropertyValues("spring.kafka.properties.sasl.jaas.config=" + LOGIN.formatted("secret"))
+                    .run(KafkaServerModeTest::assertBroadcasts);
+            String[] logins = Stream.of("producer", "consumer")
+                    .flatMap(client -> Stream.of(
+                                    "bootstrap-servers=" + dedicated.bootstrapServers(),
+                                    "security.protocol=SASL_PLAINTEXT",
+                                    "properties.sasl.mechanism=PLAIN",
+                                    "properties.sasl.jaas.config=" + LOGIN.formatted("secret"))
+                            .map(setting -> "spring.kafka." + client + "." + setting))
+                    .toArray(String[]::new);
+            on(dedicated).withPropertyValues(logins).run(KafkaServerModeTest::assertBroadcasts);
+            baseRunner
+                    .withPropertyValues("spring.data.redis.host=127.0.0.1", "spring.data.redis.port=" + redis.port())
+                    .withPropertyValues(logins)
                     .run(KafkaServerModeTest::assertBroadcasts);
             runner.withPropertyValues(
                             "spring.kafka.jaas.enabled=true",

@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
+import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
+import java.util.List;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
@@ -120,6 +122,26 @@ public final class ClusterTopology implements Topology {
         if (!closed && refreshing.compareAndSet(false, true)) {
             scheduler.schedule(this::refreshNow, REFRESH_DELAY);
         }
+    }
+
+    @Override
+    public void ifReplicasAreDown(Session session, Runnable action) {
+        session.commands().clusterNodes().thenAccept(nodes -> {
+            if (areReplicasDown(nodes)) {
+                action.run();
+            }
+        });
+    }
+
+    /** The flag {@code fail} of {@code CLUSTER NODES} needs a majority of the primaries, unlike {@code fail?}. */
+    static boolean areReplicasDown(String nodes) {
+        List<RedisClusterNode> all = ClusterPartitionParser.parse(nodes).getPartitions();
+        List<RedisClusterNode> replicas = all.stream()
+                .filter(node -> all.stream()
+                        .anyMatch(primary -> primary.is(RedisClusterNode.NodeFlag.MYSELF)
+                                && primary.getNodeId().equals(node.getSlaveOf())))
+                .toList();
+        return !replicas.isEmpty() && replicas.stream().allMatch(node -> node.is(RedisClusterNode.NodeFlag.FAIL));
     }
 
     private void refreshRegularly(long tick) {

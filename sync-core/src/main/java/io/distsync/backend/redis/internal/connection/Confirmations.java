@@ -1,35 +1,45 @@
 package io.distsync.backend.redis.internal.connection;
 
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.IntegerOutput;
+import io.lettuce.core.protocol.AsyncCommand;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.CommandType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for Redis replicas to confirm the commits of one server, on a separate connection (ADR 0014). One round of WAIT
- * is in flight at a time, and all later commits share the next round. A commit therefore waits for at most two rounds,
- * and other requests do not wait.
+ * Sends the commits that wait for Redis replicas, on a connection of their own (ADR 0014). A round is one request: the waiting commits, a
+ * marker and one WAIT. Thread-safe.
  */
 final class Confirmations {
 
-    /*
-     * Threads. Driver threads, and sometimes callers, call confirm(). The driver thread of this connection receives the
-     * reply to a round, starts the next round and then completes the finished one. The monitor guards `roundInFlight`
-     * and `next`. No thread holds it while it sends commands or completes stages.
+    /* Threads. The monitor guards `inFlight` and `next`. No thread holds it while it sends commands or completes stages. */
+
+    private static final int MAX_ROUNDS_IN_FLIGHT = 2;
+
+    /**
+     * From Redis 7.2 on, WAIT covers only the writes of its own connection, and a repeated commit or a check writes nothing. The deletion lets
+     * a full server accept the marker.
      */
+    private static final String MARK =
+            "redis.call('UNLINK', KEYS[1]) redis.call('PSETEX', KEYS[1], 60000, '') return 1";
 
-    private static final long MARKER_TTL_MILLIS = 60_000;
-
-    private record Round(String markerKey, CompletableFuture<Long> count) {}
+    private record Round(
+            String markerKey, List<AsyncCommand<byte[], byte[], ?>> commands, CompletableFuture<Long> count) {}
 
     private final StatefulRedisConnection<byte[], byte[]> connection;
     private final int replicas;
     private final Duration timeout;
 
-    private boolean roundInFlight;
+    private int inFlight;
     private @Nullable Round next;
 
     Confirmations(StatefulRedisConnection<byte[], byte[]> connection, int replicas, Duration timeout) {
@@ -43,42 +53,41 @@ final class Confirmations {
     }
 
     /**
-     * Returns the number of Redis replicas that have every write that preceded this call. The result fails if WAIT
-     * fails.
+     * Sends the commit with the next round, and returns the number of Redis replicas that have it.
      *
      * @param key a key of the commit; its slot must belong to the server
      */
-    CompletionStage<Long> confirm(byte[] key) {
-        Round joined;
+    CompletionStage<Long> send(AsyncCommand<byte[], byte[], ?> commit, byte[] key) {
+        Round round;
         synchronized (this) {
-            if (next != null) {
-                return next.count();
+            round = next != null
+                    ? next
+                    : new Round(
+                            new String(key, StandardCharsets.US_ASCII) + ":wait",
+                            new ArrayList<>(),
+                            new CompletableFuture<>());
+            round.commands().add(commit);
+            if (inFlight == MAX_ROUNDS_IN_FLIGHT) {
+                next = round;
+                return round.count();
             }
-            joined = new Round(new String(key, StandardCharsets.US_ASCII) + ":wait", new CompletableFuture<>());
-            if (roundInFlight) {
-                next = joined;
-                return joined.count();
-            }
-            roundInFlight = true;
+            inFlight++;
         }
-        startRound(joined);
-        return joined.count();
+        start(round);
+        return round.count();
     }
 
-    /** Writes a marker first, because from Redis 7.2 on WAIT covers only the writes of its own connection. */
-    @SuppressWarnings("deprecation") // Newer Lettuce prefers SET, but existing ACLs grant PSETEX.
-    private void startRound(Round round) {
-        CompletionStage<Long> counted;
+    private void start(Round round) {
+        var marker = command(CommandType.EVAL, arguments().add(MARK).add(1).add(round.markerKey()));
+        var wait = command(CommandType.WAIT, arguments().add(replicas).add(timeout.toMillis()));
+        round.commands().addAll(List.of(marker, wait));
         try {
-            RedisAsyncCommands<byte[], byte[]> commands = connection.async();
-            counted = commands.psetex(
-                            round.markerKey().getBytes(StandardCharsets.US_ASCII), MARKER_TTL_MILLIS, new byte[0])
-                    .thenCombine(commands.waitForReplication(replicas, timeout.toMillis()), (written, count) -> count);
+            var unused = connection.dispatch(round.commands());
         } catch (RuntimeException e) {
-            counted = CompletableFuture.failedFuture(e);
+            round.commands().forEach(command -> command.completeExceptionally(e));
         }
-        counted.whenComplete((count, failure) -> {
-            startNextRound();
+        var unused = marker.thenCombine(wait, (written, count) -> count).whenComplete((count, failure) -> {
+            startNext();
             if (failure == null) {
                 round.count().complete(count);
             } else {
@@ -87,15 +96,23 @@ final class Confirmations {
         });
     }
 
-    private void startNextRound() {
+    private void startNext() {
         Round waiting;
         synchronized (this) {
             waiting = next;
             next = null;
-            roundInFlight = waiting != null;
+            inFlight -= waiting == null ? 1 : 0;
         }
         if (waiting != null) {
-            startRound(waiting);
+            start(waiting);
         }
+    }
+
+    private static CommandArgs<byte[], byte[]> arguments() {
+        return new CommandArgs<>(ByteArrayCodec.INSTANCE);
+    }
+
+    private static AsyncCommand<byte[], byte[], Long> command(CommandType type, CommandArgs<byte[], byte[]> arguments) {
+        return new AsyncCommand<>(new Command<>(type, new IntegerOutput<>(ByteArrayCodec.INSTANCE), arguments));
     }
 }

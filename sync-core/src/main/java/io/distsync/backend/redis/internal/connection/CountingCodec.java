@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.connection;
 
+import java.nio.charset.StandardCharsets;
 import io.distsync.backend.redis.internal.script.GroupScript.Call;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.lettuce.core.StatefulRedisConnectionImpl;
@@ -44,14 +45,14 @@ final class CountingCodec extends ByteArrayCodec {
     }
 
     /** Returns a script call whose reply also counts while a long string is arriving. */
-    AsyncCommand<byte[], byte[], List<Object>> evalsha(Supplier<Call> source, Function<Kind, String> digests) {
+    AsyncCommand<byte[], byte[], List<Object>> script(CommandType type, Supplier<Call> source, Function<Kind, String> scripts) {
         Reply reply = new Reply(this);
-        return new AsyncCommand<>(new Command<>(CommandType.EVALSHA, reply, new CommandArgs<>(this)) {
+        return new AsyncCommand<>(new Command<>(type, reply, new CommandArgs<>(this)) {
             @Override
             public void encode(ByteBuf out) {
                 Call call = source.get();
                 args = new CommandArgs<>(CountingCodec.this)
-                        .add(digests.apply(call.kind()))
+                        .add(scripts.apply(call.kind()).getBytes(StandardCharsets.UTF_8))
                         .add(call.keys().length)
                         .addKeys(call.keys())
                         .addValues(call.arguments());

@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
+import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.api.StatefulRedisConnection;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.distsync.backend.redis.internal.script.Scripts;
@@ -26,34 +28,32 @@ public final class ServerCheck {
 
     private static final String NO_SCRIPT = "0".repeat(40);
     private static final byte[] NOTHING = {};
+    private static final String WITHOUT_REPLICAS = ". Writes wait for a Redis replica. To accept that a failover loses"
+            + " acknowledged writes, set sync.redis.replicas=0, or call waitForReplicas(0, timeout) on the builder";
 
     private final ServerScript permissionScript = new ServerScript(Scripts.load("rights.lua"), ScriptOutputType.VALUE);
     private final String prefix;
     private final String channels;
     private final Sharding sharding;
     private final boolean broadcast;
-    private final boolean replicated;
 
     /**
      * @param prefix the prefix of all keys
      * @param channels the prefix of all channels
      * @param sharding the expected kind of server
      * @param broadcast whether there is an outbox
-     * @param replicated whether commits wait for Redis replicas
      */
-    public ServerCheck(String prefix, String channels, Sharding sharding, boolean broadcast, boolean replicated) {
+    public ServerCheck(String prefix, String channels, Sharding sharding, boolean broadcast) {
         this.prefix = prefix;
         this.channels = channels;
         this.sharding = sharding;
         this.broadcast = broadcast;
-        this.replicated = replicated;
     }
 
     /**
      * Runs the check. A failure is a {@link RejectedException} that names all missing permissions or the kind of
      * server.
      */
-    @SuppressWarnings("deprecation") // Newer Lettuce prefers SET, but existing ACLs grant PSETEX.
     CompletionStage<Void> run(StatefulRedisPubSubConnection<byte[], byte[]> connection) {
         RedisPubSubAsyncCommands<byte[], byte[]> commands = connection.async();
         byte[] channel = ascii(channels + "{a}");
@@ -67,25 +67,30 @@ public final class ServerCheck {
             missing.add(nameIfDenied(commands.subscribe(channel), "SUBSCRIBE on channels " + channels + "*"));
             missing.add(nameIfDenied(commands.unsubscribe(channel), "UNSUBSCRIBE"));
         }
-        if (replicated) {
-            // A time to live of 0 is invalid, so the command writes nothing.
-            missing.add(nameIfDenied(commands.psetex(ascii(prefix + "kv:{a}:wait"), 0, NOTHING), "PSETEX"));
-            missing.add(missingForReplicas(commands));
-        }
         CompletionStage<?> kind = ShardingCheck.run(commands, prefix, sharding);
-        return CompletableFuture.allOf(missing.toArray(CompletableFuture[]::new))
-                .thenRun(() -> requireNone(missing.stream()
-                        .map(CompletableFuture::join)
-                        .filter(permission -> !permission.isEmpty())
-                        .collect(Collectors.joining(", "))))
-                .thenCompose(permitted -> kind.thenAccept(expected -> {}));
+        return requireNone(missing, "").thenCompose(permitted -> kind.thenAccept(expected -> {}));
     }
 
-    private void requireNone(String missing) {
-        if (!missing.isEmpty()) {
-            throw new RejectedException("NOPERM this user may not use " + missing + "; the rule ~" + prefix + "* &"
-                    + prefix + "* +@all -@admin -@dangerous +info gives all rights that are needed");
-        }
+    /** Runs the check for the connection of {@link Confirmations}. */
+    @SuppressWarnings("deprecation") // Newer Lettuce prefers SET, but existing ACLs grant PSETEX.
+    CompletionStage<Void> runForReplicas(StatefulRedisConnection<byte[], byte[]> connection) {
+        RedisAsyncCommands<byte[], byte[]> commands = connection.async();
+        // A time to live of 0 is invalid, so the command writes nothing.
+        CompletionStage<?> marker = commands.psetex(ascii(prefix + "kv:{a}:wait"), 0, NOTHING);
+        return requireNone(List.of(nameIfDenied(marker, "PSETEX"), missingForReplicas(commands)), WITHOUT_REPLICAS);
+    }
+
+    private CompletionStage<Void> requireNone(List<CompletableFuture<String>> checks, String alternative) {
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            String missing = checks.stream()
+                    .map(CompletableFuture::join)
+                    .filter(permission -> !permission.isEmpty())
+                    .collect(Collectors.joining(", "));
+            if (!missing.isEmpty()) {
+                throw new RejectedException("NOPERM this user may not use " + missing + "; the rule ~" + prefix + "* &"
+                        + prefix + "* +@all -@admin -@dangerous +info gives all rights that are needed" + alternative);
+            }
+        });
     }
 
     /** Returns the missing permissions for the keys of the prefix, as {@code rights.lua} reports them. */
@@ -116,13 +121,13 @@ public final class ServerCheck {
                 .toCompletableFuture();
     }
 
-    private static CompletableFuture<String> missingForReplicas(RedisPubSubAsyncCommands<byte[], byte[]> commands) {
+    private static CompletableFuture<String> missingForReplicas(RedisAsyncCommands<byte[], byte[]> commands) {
         return commands.waitForReplication(0, 0)
                 .thenApply(count -> "")
                 .exceptionally(failure -> {
                     if (Failures.isUnsupported(failure)) {
                         throw new RejectedException(
-                                "it refuses WAIT, which sync.redis.replicas needs: " + Failures.reason(failure));
+                                "it refuses WAIT: " + Failures.reason(failure) + WITHOUT_REPLICAS);
                     }
                     return Failures.isPermissionDenied(failure) ? "WAIT" : "";
                 })

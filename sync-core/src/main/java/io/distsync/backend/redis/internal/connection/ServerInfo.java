@@ -33,8 +33,15 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
     private static final String REPLICATED_BYTES = "total_net_repl_input_bytes";
 
     private static final Pattern VERSION = Pattern.compile("^(\\d{1,6})\\.(\\d{1,3})");
+    /** An online replica has the offset 0 until it has loaded its snapshot. */
+    private static final Pattern REPLICA =
+            Pattern.compile("ip=([^,]*),port=(\\d+),state=online,offset=[1-9]\\d*,lag=(\\d{1,18}).*");
+
     private static final int V6_2 = version(6, 2);
     private static final int V7_0 = version(7, 0);
+
+    /** @param isSilent whether the replica has missed its acknowledgement, which is due each second */
+    record Replica(String address, boolean isSilent) {}
 
     public static ServerInfo parse(String info) {
         Map<String, String> fields = new HashMap<>();
@@ -71,6 +78,15 @@ public record ServerInfo(Map<String, String> fields, List<String> former) {
     /** Returns whether the other reply can come from the same server process. */
     public boolean mayBeSameProcess(ServerInfo other) {
         return isAnonymous() || runId().equals(other.runId());
+    }
+
+    /** Returns the Redis replicas that are online and have acknowledged an offset. */
+    List<Replica> replicas() {
+        return fields.values().stream()
+                .map(REPLICA::matcher)
+                .filter(Matcher::matches)
+                .map(each -> new Replica(each.group(1) + ":" + each.group(2), Long.parseLong(each.group(3)) > 1))
+                .toList();
     }
 
     boolean isPrimary() {

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.connection;
 
+import org.jspecify.annotations.Nullable;
 import io.distsync.internal.concurrent.Backoff;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -8,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The connection settings that all servers of a backend share.
  *
  * @param connectTimeout the limit for a whole connection attempt, including the handshake
- * @param replicas the number of Redis replicas that must confirm a commit, or 0
+ * @param replicas the number of Redis replicas that must confirm a commit, or {@code null} if {@link Replicas} decides
  * @param clustered whether the keys are sharded, by a Redis Cluster or behind a proxy
  * @param holdsState whether the servers hold topics, and not only caches
  * @param acceptsEviction whether a server may evict state. The first session sets it, so that nothing stops a running node
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public record ServerSettings(
         Duration heartbeat,
         Duration connectTimeout,
-        int replicas,
+        @Nullable Integer replicas,
         Duration replicaTimeout,
         boolean clustered,
         IdentityRule identity,

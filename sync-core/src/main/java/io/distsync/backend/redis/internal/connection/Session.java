@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
+import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.protocol.AsyncCommand;
 import io.distsync.backend.redis.internal.script.GroupScript.Call;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.redis.internal.script.Scripts.Script;
@@ -26,13 +28,12 @@ import org.slf4j.LoggerFactory;
  * The connections to a server, with the scripts for its incarnation. A new incarnation on the same connections gets a
  * new session.
  *
- * @param confirmations {@code null} if commits do not wait for Redis replicas
  * @param successor the next session on these connections; it is set when a refresh starts
  */
 public record Session(
         StatefulRedisConnection<byte[], byte[]> commandConnection,
         StatefulRedisPubSubConnection<byte[], byte[]> channelConnection,
-        @Nullable Confirmations confirmations,
+        Replicas replicas,
         ServerInfo info,
         Map<Kind, Script> scripts,
         AtomicReference<@Nullable CompletableFuture<Session>> successor) {
@@ -42,10 +43,10 @@ public record Session(
     Session(
             StatefulRedisConnection<byte[], byte[]> commandConnection,
             StatefulRedisPubSubConnection<byte[], byte[]> channelConnection,
-            @Nullable Confirmations confirmations,
+            Replicas replicas,
             ServerInfo info,
             Map<Kind, Script> scripts) {
-        this(commandConnection, channelConnection, confirmations, info, scripts, new AtomicReference<>());
+        this(commandConnection, channelConnection, replicas, info, scripts, new AtomicReference<>());
     }
 
     public RedisAsyncCommands<byte[], byte[]> commands() {
@@ -54,14 +55,22 @@ public record Session(
 
     /** Queues a script call. The driver's thread obtains the call when it writes to the connection. */
     CompletionStage<List<?>> evalsha(Supplier<Call> call) {
-        var command = CountingCodec.of(commandConnection)
-                .evalsha(call, kind -> script(kind).digest());
+        return send(command(commandConnection, call, false));
+    }
+
+    CompletionStage<List<?>> send(AsyncCommand<byte[], byte[], List<Object>> command) {
         var unused = commandConnection.dispatch(command);
         return command.thenApply(reply -> reply);
     }
 
-    CompletionStage<List<?>> eval(Kind kind, byte[][] keys, byte[][] arguments) {
-        return commands().eval(script(kind).text(), ScriptOutputType.MULTI, keys, arguments);
+    /** Returns an unsent call of a script, by its text or by its digest. */
+    AsyncCommand<byte[], byte[], List<Object>> command(
+            StatefulRedisConnection<byte[], byte[]> connection, Supplier<Call> call, boolean hasText) {
+        return CountingCodec.of(connection)
+                .script(
+                        hasText ? CommandType.EVAL : CommandType.EVALSHA,
+                        call,
+                        kind -> hasText ? script(kind).text() : script(kind).digest());
     }
 
     private Script script(Kind kind) {
@@ -70,6 +79,7 @@ public record Session(
 
     /** Returns all connections except the command connection. */
     List<StatefulRedisConnection<byte[], byte[]>> otherConnections() {
+        Confirmations confirmations = replicas.confirmations();
         return confirmations == null
                 ? List.of(channelConnection)
                 : List.of(channelConnection, confirmations.connection());
@@ -98,16 +108,9 @@ public record Session(
         return commandConnection == other.commandConnection;
     }
 
-    Session withConfirmations(Confirmations value) {
-        return new Session(commandConnection, channelConnection, value, info, scripts);
-    }
-
     /** Closes the connections, which fails all commands in flight. The result completes when they are closed. */
     CompletableFuture<Void> close() {
-        List<CompletableFuture<Void>> closing = new ArrayList<>();
-        closing.add(closeQuietly(commandConnection));
-        otherConnections().forEach(connection -> closing.add(closeQuietly(connection)));
-        return CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(closeQuietly(commandConnection), closeQuietly(channelConnection), replicas.close());
     }
 
     public static CompletableFuture<Void> closeQuietly(StatefulConnection<?, ?> connection) {

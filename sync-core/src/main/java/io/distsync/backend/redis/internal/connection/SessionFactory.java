@@ -63,7 +63,8 @@ public final class SessionFactory {
                                 .run(second)
                                 .thenCompose(passed -> requireSameServer(handshake(first, second), second)))
                 .thenCompose(Function.identity());
-        var unused = withConfirmations(opening, pending).whenComplete((session, failure) -> {
+        var unused = pending.thenCompose(session -> session.replicas().onInfo(session.info())
+? connectForReplicas(session, opening) : CompletableFuture.completedFuture(session)).whenComplete((session, failure) -> {
             if (session == null) {
                 opening.completeExceptionally(failure);
             } else {
@@ -83,7 +84,7 @@ public final class SessionFactory {
                 .thenCompose(reported -> createSession(
                         previous.commandConnection(),
                         previous.channelConnection(),
-                        previous.confirmations(),
+                        previous.replicas(),
                         reported.asSuccessorOf(previous.info(), recentlyConfirmed.getAsBoolean())));
     }
 
@@ -102,14 +103,21 @@ public final class SessionFactory {
                 : other.thenCompose(opened -> failed);
     }
 
-    private CompletableFuture<Session> withConfirmations(
-            CompletableFuture<Session> opening, CompletableFuture<Session> pending) {
-        return settings.replicas() == 0
-                ? pending
-                : connectFor(opening, connector::commands)
-                        .thenCompose(third -> requireSameServer(pending, third)
-                                .thenApply(session -> session.withConfirmations(
-                                        new Confirmations(third, settings.replicas(), settings.replicaTimeout()))));
+    /**
+     * Opens the connection on which commits wait for Redis replicas.
+     *
+     * @param opening closes the connection if it fails
+     */
+    CompletionStage<Session> connectForReplicas(Session session, CompletableFuture<Session> opening) {
+        return connectFor(opening, connector::commands)
+                .thenCompose(third -> connector
+                        .check()
+                        .runForReplicas(third)
+                        .thenCompose(passed -> requireSameServer(CompletableFuture.completedFuture(session), third))
+                        .thenApply(same -> {
+                            session.replicas().use(third);
+                            return session;
+                        }));
     }
 
     /** Returns the session, or fails if the other connection leads to a different server. */
@@ -153,13 +161,13 @@ public final class SessionFactory {
 
     private CompletionStage<Session> handshake(
             StatefulRedisConnection<byte[], byte[]> commands, StatefulRedisPubSubConnection<byte[], byte[]> channels) {
-        return readInfo(commands.async()).thenCompose(reported -> createSession(commands, channels, null, reported));
+        return readInfo(commands.async()).thenCompose(reported -> createSession(commands, channels, new Replicas(settings), reported));
     }
 
     private CompletionStage<Session> createSession(
             StatefulRedisConnection<byte[], byte[]> commands,
             StatefulRedisPubSubConnection<byte[], byte[]> channels,
-            @Nullable Confirmations confirmations,
+            Replicas replicas,
             ServerInfo reported) {
         return withFsyncSetting(commands.async(), reported).thenCompose(info -> {
             info.requireUsable(settings.clustered());
@@ -169,7 +177,7 @@ public final class SessionFactory {
             }
             Map<Kind, Script> texts = scripts.forIncarnation(info.incarnation(), info.former());
             return loadMissing(commands.async(), info, List.copyOf(texts.values()))
-                    .thenApply(loaded -> new Session(commands, channels, confirmations, info, texts));
+                    .thenApply(loaded -> new Session(commands, channels, replicas, info, texts));
         });
     }
 

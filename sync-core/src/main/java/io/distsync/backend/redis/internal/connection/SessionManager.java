@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.connection;
 
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
@@ -56,7 +58,7 @@ public final class SessionManager implements Heartbeat.Listener {
     private final Scheduler scheduler;
     private final TimeSource time;
     private final Listener listener;
-    private final Runnable refreshTopology;
+    private final Supplier<Topology> topology;
     private final PendingRequests requests = new PendingRequests();
 
     private volatile @Nullable Session session;
@@ -81,21 +83,20 @@ public final class SessionManager implements Heartbeat.Listener {
     /** The number of consecutive sessions that ended with an error reply. They lengthen the back-off too. */
     private int rejectedSessions;
 
-    /** @param refreshTopology runs on any thread when another server may have taken over */
     SessionManager(
             SessionFactory factory,
             ServerSettings settings,
             Scheduler scheduler,
             TimeSource time,
             Listener listener,
-            Runnable refreshTopology) {
+            Supplier<Topology> topology) {
         this.name = factory.serverName();
         this.factory = factory;
         this.settings = settings;
         this.scheduler = scheduler;
         this.time = time;
         this.listener = listener;
-        this.refreshTopology = refreshTopology;
+        this.topology = topology;
         unreachableSince = time.instant();
     }
 
@@ -200,6 +201,17 @@ public final class SessionManager implements Heartbeat.Listener {
             onConnectFailure(result, connectionClosed());
             return;
         }
+        onOpened(opening, (opened, failure) -> {
+            if (opened == null) {
+                onConnectFailure(result, Futures.unwrap(failure));
+            } else {
+                onConnected(result, opened);
+            }
+        });
+    }
+
+    /** Passes the result of a connection attempt, or its timeout, to the scheduler thread. */
+    private void onOpened(CompletableFuture<Session> opening, BiConsumer<Session, Throwable> action) {
         Duration timeout = settings.connectTimeout();
         Scheduler.Cancellable timer = scheduler.schedule(
                 () -> opening.completeExceptionally(
@@ -207,12 +219,23 @@ public final class SessionManager implements Heartbeat.Listener {
                 timeout);
         var unused = opening.whenComplete((opened, failure) -> post(() -> {
             timer.cancel();
-            if (opened == null) {
-                onConnectFailure(result, Futures.unwrap(failure));
-            } else {
-                onConnected(result, opened);
-            }
+            action.accept(opened, failure);
         }));
+    }
+
+    /** Adds the connection for the first Redis replica. After a failure, the next handshake reports the cause. */
+    private void connectForReplicas(Session current) {
+        CompletableFuture<Session> opening = new CompletableFuture<>();
+        factory.connectForReplicas(current, opening).whenComplete((opened, failure) -> {
+            var unused = failure == null ? opening.complete(opened) : opening.completeExceptionally(failure);
+        });
+        onOpened(opening, (opened, failure) -> {
+            if (opened == null) {
+                drop(current, Futures.unwrap(failure));
+            } else {
+                opened.onDisconnect(() -> dropSoon(opened, connectionClosed()));
+            }
+        });
     }
 
     private void onConnected(CompletableFuture<Session> result, Session opened) {
@@ -252,7 +275,7 @@ public final class SessionManager implements Heartbeat.Listener {
     }
 
     private void reconnectLater() {
-        refreshTopology.run();
+        topology.get().refreshSoon();
         scheduler.schedule(this::connect, ServerSettings.RECONNECT_BACKOFF.delay(failedAttempts + rejectedSessions));
     }
 
@@ -271,6 +294,12 @@ public final class SessionManager implements Heartbeat.Listener {
     public void onHeartbeat(Session source, ServerInfo reported, long sentAtNanos) {
         if (!isCurrent(source)) {
             return;
+        }
+        Replicas replicas = source.replicas();
+        if (replicas.onInfo(reported)) {
+            connectForReplicas(source);
+        } else if (replicas.areSilent()) {
+            topology.get().ifReplicasAreDown(source, replicas::onFoundDown);
         }
         switch (SessionRule.afterHeartbeat(source.info(), reported)) {
             case CONFIRM -> idConfirmedAtNanos = sentAtNanos;
@@ -334,7 +363,7 @@ public final class SessionManager implements Heartbeat.Listener {
             dropSoon(source, cause);
         }
         if (Failures.isErrorReply(cause) && Failures.isWrongServer(cause)) {
-            refreshTopology.run();
+            topology.get().refreshSoon();
         }
     }
 

@@ -41,6 +41,9 @@ public interface Topology {
     /** Schedules a read of the slot map, because a server may have lost its slots. */
     void refreshSoon();
 
+    /** Runs the action on any thread if a majority of those that decide a failover finds all Redis replicas of the session's server down. */
+    default void ifReplicasAreDown(Session session, Runnable action) {}
+
     /** Returns the start of the current outage, or {@code null} while each slot has a connected server. */
     @Nullable
     Instant unreachableSince();

@@ -63,9 +63,24 @@ record SentinelCommands(StatefulRedisPubSubConnection<String, String> connection
     CompletionStage<Map<String, Address>> peers() {
         return send(new ListOfMapsOutput<>(CODEC), "SENTINELS", master)
                 .thenApply(peers -> peers.stream()
-                        .filter(peer -> !SentinelReport.field(peer, "flags").contains("s_down"))
+                        .filter(peer -> !isDown(peer))
                         .collect(toMap(
                                 peer -> SentinelReport.field(peer, "runid"), Address::parse, (first, other) -> first)));
+    }
+
+    /** Asks whether the sentinel finds this primary healthy, and all of its replicas down. */
+    CompletionStage<Boolean> areReplicasDown(Address primary) {
+        return send(new ListOfMapsOutput<>(CODEC), "REPLICAS", master)
+                .thenCombine(
+                        send(new MapOutput<>(CODEC), "MASTER", master),
+                        (replicas, fields) -> !replicas.isEmpty()
+                                && replicas.stream().allMatch(SentinelCommands::isDown)
+                                && "master".equals(fields.get("flags"))
+                                && Address.parse(fields).equals(primary));
+    }
+
+    private static boolean isDown(Map<String, String> instance) {
+        return SentinelReport.field(instance, "flags").contains("s_down");
     }
 
     private <T> CompletionStage<T> send(CommandOutput<String, String, T> output, String... words) {

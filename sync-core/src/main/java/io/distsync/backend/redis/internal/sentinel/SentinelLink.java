@@ -126,6 +126,13 @@ final class SentinelLink {
         return peers;
     }
 
+    /** Passes the id of the sentinel to the action, if it finds all replicas of the primary down. */
+    void ifReplicasAreDown(Address primary, Consumer<String> action) {
+        if (attempt != null && id != null && responds()) {
+            attempt.ifReplicasAreDown(primary, id, action);
+        }
+    }
+
     /** Stops reconnecting. The result completes when an open connection is closed. */
     CompletableFuture<Void> close() {
         closed = true;
@@ -152,7 +159,7 @@ final class SentinelLink {
         RedisLogEvent.STORE_SENTINEL
                 .on(log)
                 .log(
-                        "The sentinel at {} {}, so this node may notice a failover late: {}",
+                        "The sentinel at {} {}, so this node may notice a failover or a failed replica late: {}",
                         Connector.nameOf(uri),
                         problem,
                         Failures.reason(cause));
@@ -245,6 +252,16 @@ final class SentinelLink {
                     failedAttempts = 0;
                     nextPoll = later(subscribed ? POLL_INTERVAL : FAST_POLL_INTERVAL, () -> poll(commands));
                     context.onChange().run();
+                }
+            });
+        }
+
+        void ifReplicasAreDown(Address primary, String voter, Consumer<String> action) {
+            CompletionStage<Boolean> reply = connecting.thenCompose(
+                    connection -> new SentinelCommands(connection, context.master()).areReplicasDown(primary));
+            then(optional("SENTINEL REPLICAS", reply, false), REPLY_TIMEOUT, areDown -> {
+                if (areDown) {
+                    action.accept(voter);
                 }
             });
         }

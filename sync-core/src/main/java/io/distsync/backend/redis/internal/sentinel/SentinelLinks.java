@@ -1,5 +1,7 @@
 package io.distsync.backend.redis.internal.sentinel;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.distsync.backend.redis.internal.connection.Connector;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
@@ -84,6 +86,16 @@ final class SentinelLinks {
 
     long known() {
         return all().count();
+    }
+
+    /** Runs the action if most of all sentinels find the replicas of the primary down. */
+    void ifReplicasAreDown(Address primary, Runnable action) {
+        Set<String> voters = new HashSet<>();
+        all().forEach(link -> link.ifReplicasAreDown(primary, id -> {
+            if (voters.add(id) && SentinelRule.isMajority(voters.size(), reports(), known())) {
+                action.run();
+            }
+        }));
     }
 
     /** Returns whether each sentinel has either reported or failed. */

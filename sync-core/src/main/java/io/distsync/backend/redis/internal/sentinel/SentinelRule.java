@@ -63,13 +63,16 @@ final class SentinelRule {
         };
     }
 
-    /** A sentinel that is cut off from the others still counts them, although the node may have forgotten them. */
     private static boolean hasMajority(Address address, List<SentinelReport> reports, long known) {
-        long all = reports.stream().mapToLong(SentinelReport::sentinels).reduce(known, Math::max);
         long votes = reports.stream()
                 .filter(report -> report.primary().equals(address))
                 .count();
-        return 2 * votes > all;
+        return isMajority(votes, reports, known);
+    }
+
+    /** A sentinel that is cut off from the others still counts them, although the node may have forgotten them. */
+    static boolean isMajority(long votes, List<SentinelReport> reports, long known) {
+        return 2 * votes > reports.stream().mapToLong(SentinelReport::sentinels).reduce(known, Math::max);
     }
 
     private static boolean replacesPrimaryOf(long epoch, SentinelReport report) {

@@ -1,5 +1,6 @@
 package io.distsync.backend.redis.internal.sentinel;
 
+import io.distsync.backend.redis.internal.connection.Session;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.connection.Server;
 import io.distsync.backend.redis.internal.connection.SessionManager;
@@ -118,6 +119,15 @@ public final class SentinelTopology implements Topology {
     @Override
     public void refreshSoon() {
         mailbox.post(this::update);
+    }
+
+    @Override
+    public void ifReplicasAreDown(Session session, Runnable action) {
+        mailbox.post(() -> {
+            if (!closed && primary != null) {
+                links.ifReplicasAreDown(primary.address(), action);
+            }
+        });
     }
 
     private void update() {

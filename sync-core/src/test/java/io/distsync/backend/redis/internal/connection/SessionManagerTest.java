@@ -41,11 +41,11 @@ class SessionManagerTest extends RedisTestCase {
     void create() {
         ServerSettings settings = new ServerSettings(
                 CALL_TIMEOUT, CALL_TIMEOUT, 0, CALL_TIMEOUT, false, IdentityRule.REQUIRED, true, new AtomicBoolean());
-        ServerCheck check = new ServerCheck("", "watch:", Sharding.NONE, false, false);
+        ServerCheck check = new ServerCheck("", "watch:", Sharding.NONE, false);
         Scripts scripts = new Scripts("", "watch:", false, 0, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
         SessionFactory factory = new SessionFactory(connector, scripts, settings);
-        sessions = new SessionManager(factory, settings, scheduler, TimeSource.system(), new NoOpListener(), () -> {});
+        sessions = new SessionManager(factory, settings, scheduler, TimeSource.system(), new NoOpListener(), NoServers::new);
     }
 
     @AfterEach

@@ -1,0 +1,47 @@
+package io.distsync.backend.kafka;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/** Finds out whether a broker may be running, without the log lines that a Kafka client writes for each attempt. */
+final class BrokerProbe {
+
+    private static final int CONNECT_MILLIS = 1_000;
+    private static final int SILENCE_MILLIS = 100;
+
+    private BrokerProbe() {}
+
+    /** Blocks for about a second for each address. Only a Kafka client can judge an entry that is no host and port. */
+    static boolean mayRespond(String bootstrapServer) {
+        String host = Utils.getHost(bootstrapServer);
+        Integer port = Utils.getPort(bootstrapServer);
+        try {
+            return host == null
+                    || port == null
+                    || Stream.of(InetAddress.getAllByName(host))
+                            .anyMatch(address -> keepsConnection(new InetSocketAddress(address, port)));
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** A broker waits for a request, while a proxy without a broker closes the connection. */
+    private static boolean keepsConnection(InetSocketAddress address) {
+        boolean isConnected = false;
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(address, CONNECT_MILLIS);
+            isConnected = true;
+            socket.setSoTimeout(SILENCE_MILLIS);
+            return socket.getInputStream().read() >= 0;
+        } catch (IOException e) {
+            return isConnected && e instanceof SocketTimeoutException;
+        }
+    }
+}
