@@ -12,6 +12,7 @@ const MAX_SAMPLES = BURST; // the figures after a burst describe exactly that bu
 const MIN_BARS = 60;
 const NODES_POLL_MS = 500;
 const HOLD_SECONDS = 10;
+const LOSS_NOTICE_MS = 10_000;
 const CLICK_MATCH_MS = 1_500;
 const PAUSE_AFTER_MS = 30_000; // a tab that was just hidden still measures the clicks in another
 const LONG_MAX = 2n ** 63n - 1n;
@@ -467,11 +468,13 @@ function drawNodes() {
 function drawLock() {
   const nodes = model.cluster?.nodes ?? [];
   const held = holder(nodes);
-  const lost = nodes.filter((node) => node.lock?.state === 'LOST')
-    .map((node) => ` ${node.name} lost the lock at ${new Date(node.lock.at).toLocaleTimeString()}.`);
+  const lost = nodes.filter((node) => node.lock?.state === 'LOST' && Date.now() - Date.parse(node.lock.at) < LOSS_NOTICE_MS)
+    .map((node) => `Node ${node.name} lost the lock at ${new Date(node.lock.at).toLocaleTimeString()}.`);
   const known = model.connected && model.cluster?.status === 'CURRENT';
   const text = held ? `${held.name} holds the lock with this token:` : 'The lock is free.';
-  setText($('lock-holder'), (known ? text : 'The holder is unknown.') + lost.join(''));
+  setText($('lock-holder'), known ? text : 'The holder is unknown.');
+  setText($('lock-lost'), lost.join(' '));
+  $('lock-lost').hidden = lost.length === 0;
   showToken($('lock-token'), known && held ? held.lock.token : '');
   $('lock-remaining').textContent = known && held ? `for ${seconds(Date.parse(held.lock.at) - Date.now())} more` : '';
   const waiting = nodes.filter((node) => node.lock?.state === 'WAITING').sort(byTime).map((node) => node.name);

@@ -11,7 +11,7 @@ const ENDINGS = { STOPPED: 'has stopped', KILLED: 'was killed', FAILED: 'has fai
 const { say } = statusLine('message');
 const nodes = ['a', 'b', 'c'].map(addNode);
 
-/** The node and the time of each update that this page has sent, by keyOf. */
+/** The node and the time of each update that this page has sent, and the nodes that were running then, by keyOf. */
 const updates = new Map();
 
 /** The mode and the progress of the start. It is undefined before the first response, and null without a response. */
@@ -20,6 +20,8 @@ let cluster;
 const isShared = () => cluster?.mode !== 'local';
 const isRunning = (node) => node.view?.status === 'RUNNING';
 const hasEnded = (node) => node.view?.status in ENDINGS;
+const runOf = (node) => `${node.name}/${node.view?.startedAt}`;
+const listeners = () => nodes.filter(isRunning).map(runOf);
 const keyOf = (node, epoch, revision) => `${isShared() ? '' : node.name}/${epoch}/${revision}`;
 
 function addNode(name) {
@@ -57,20 +59,22 @@ async function post(node, action) {
 }
 
 async function increment(node) {
+  const listening = listeners();
   const { json: state, problem } = await post(node, 'increment');
   if (problem) {
     say(problem, 'bad');
   } else {
-    updates.set(keyOf(node, state.epoch, state.version), { source: node, sentAt: state.sentAt });
+    updates.set(keyOf(node, state.epoch, state.version), { source: node, sentAt: state.sentAt, listening });
     say(`Node ${node.name} raised the counter to ${integers.format(state.value.counter)}.`, 'good');
   }
 }
 
 async function burst() {
+  const listening = listeners();
   const results = await Promise.all(nodes.filter(isRunning).map(async (node) => {
     const { json, problem } = await post(node, 'burst');
     for (const revision of json.revisions ?? []) {
-      updates.set(keyOf(node, json.state.epoch, revision), { source: node, sentAt: json.sentAt, inBurst: true });
+      updates.set(keyOf(node, json.state.epoch, revision), { source: node, sentAt: json.sentAt, listening, inBurst: true });
     }
     return { confirmed: json.increments ?? json.applied ?? 0, problem };
   }));
@@ -204,7 +208,7 @@ function describe(node, state, at) {
   if (!update) {
     return [counter, state.present ? '–' : 'deleted', ''];
   }
-  if (update.sentAt < node.view.startedAt) {
+  if (!update.listening.includes(runOf(node))) {
     return [counter, 'at start', ''];
   }
   const source = update.source === node ? 'here' : `from ${update.source.name}`;

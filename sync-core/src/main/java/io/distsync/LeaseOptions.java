@@ -28,11 +28,11 @@ public final class LeaseOptions {
     }
 
     /**
-     * Expires the entry after the time to live, unless the entry is written again. A restart or failover of Redis does
+     * Expires the entry after the time to live, unless the entry is written again or {@link SyncMap#expire} restarts the time. A restart or failover of Redis does
      * not extend this time.
      */
     public static LeaseOptions ttl(Duration ttl) {
-        return new LeaseOptions(LeaseChoice.always(LeaseRule.fixed(ttl)));
+        return new LeaseOptions(LeaseChoice.always(LeaseChoice.timeToLive(ttl)));
     }
 
     /**
@@ -40,7 +40,7 @@ public final class LeaseOptions {
      * writes do not postpone the expiry. A {@link CommitBuilder} refuses these options, because it does not read the entry.
      */
     public static LeaseOptions ttlOnCreate(Duration ttl) {
-        return new LeaseOptions(new LeaseChoice(LeaseRule.fixed(ttl), LeaseRule.keep()));
+        return new LeaseOptions(new LeaseChoice(LeaseChoice.timeToLive(ttl), LeaseRule.keep()));
     }
 
     /**
@@ -58,15 +58,14 @@ public final class LeaseOptions {
         return choice;
     }
 
-    /** Compares the settings. The ids that {@link #ttl} and {@link #ttlOnCreate} generate do not count. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof LeaseOptions that && toString().equals(that.toString());
+        return other instanceof LeaseOptions that && choice.equals(that.choice);
     }
 
     @Override
     public int hashCode() {
-        return toString().hashCode();
+        return choice.hashCode();
     }
 
     @Override

@@ -37,12 +37,20 @@ const refresh = panel.poll('api/config', (view) => {
   $('config-rollback').setAttribute('aria-disabled', origin === 0);
 });
 
+let isWriting = false;
+
+/** A second change would conflict with the first until the page has its version. */
 async function write(method, path, body) {
+  if (isWriting) {
+    return;
+  }
+  isWriting = true;
   const written = await panel.send(method, path, body);
   if (written) {
     panel.say(`Stored version ${written.version}.`, 'good');
   }
   await refresh();
+  isWriting = false;
 }
 
 $('config-form').addEventListener('submit', (event) => {

@@ -19,6 +19,7 @@ const panel = addPanel({
       <div><dt>Next due time</dt><dd id="job-next">–</dd></div>
     </dl>
     <p class="result"><span id="job-state" class="pill" data-level="idle">–</span> <span id="job-attempt" aria-live="polite"></span></p>
+    <p id="job-requested" class="result" hidden>One requested run is waiting. Further requests join it.</p>
     <p id="job-crash" class="result" hidden>To crash that node, run <code id="job-kill"></code> on its host.</p>
     <div class="actions">
       <button id="job-run" class="button primary" type="button">Run now</button>
@@ -43,6 +44,7 @@ const refresh = panel.poll('api/job', (latest) => {
   setText($('job-schedule'), job.schedule);
   setText($('job-next'), job.paused ? 'paused' : job.nextDue ? time(job.nextDue) : '–');
   setText($('job-pause'), job.paused ? 'Resume' : 'Pause');
+  $('job-requested').hidden = !job.requested;
   drawAttempt(job);
   $('job-history').replaceChildren(...job.history.slice(0, HISTORY_ROWS).map(historyRow));
 });
@@ -62,10 +64,12 @@ function drawAttempt({ running, paused, shared }) {
   $('job-fail').setAttribute('aria-disabled', !running?.here);
 }
 
-function historyRow({ due, manual, attempt, node, outcome }) {
+function historyRow({ due, manual, attempt, node, outcome, detail }) {
   const result = create('span', { className: 'pill' });
   pill(result, outcome, LEVELS[outcome] ?? 'idle');
-  return row(time(due) + (manual ? ' (manual)' : ''), attempt ? `${attempt} on ${processOf(node).node}` : 'none', result);
+  const until = outcome === 'MISSED' ? time(detail.replace('up to ', '')) : time(due);
+  const period = until === time(due) ? until : `${time(due)} to ${until}`;
+  return row(period + (manual ? ' (manual)' : ''), attempt ? `${attempt} on ${processOf(node).node}` : 'none', result);
 }
 
 async function command(name, reply) {
@@ -75,7 +79,7 @@ async function command(name, reply) {
   refresh();
 }
 
-$('job-run').addEventListener('click', () => command('run', 'Requested a run. It starts as soon as no attempt is running.'));
+$('job-run').addEventListener('click', () => command('run', 'One run is requested. It starts as soon as no attempt is running.'));
 $('job-pause').addEventListener('click', () => (job.paused
   ? command('resume', 'Resumed. If due times have passed, the latest one runs now.')
   : command('pause', 'Paused on all nodes. A running attempt continues.')));

@@ -8,6 +8,14 @@ export const $ = (id) => document.getElementById(id);
 export const create = (name, properties) => Object.assign(document.createElement(name), properties);
 export const integers = new Intl.NumberFormat('en');
 
+// A double click sends one request, unless the button counts its clicks.
+document.addEventListener('click', (event) => {
+  if (event.detail > 1 && event.target.closest('button:not([data-repeats])')) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, { capture: true });
+
 /** Splits the name that the library gives a process, which is application@node:pid in the sample. */
 export function processOf(name) {
   const [, node = name, pid] = /@(.*):(\d+)$/.exec(name) ?? [];

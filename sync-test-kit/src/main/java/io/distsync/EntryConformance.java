@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
+import io.distsync.error.RejectedException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.error.StaleTokenException;
 import io.distsync.lease.Fence;
@@ -69,6 +70,58 @@ abstract class EntryConformance {
                         .containsExactly("sliding"));
         map.put("put", ONE, fixed);
         assertThat(leaseOf(map, "put")).isNotNull();
+    }
+
+    @Test
+    @DisplayName("S58: expire with the present duration restarts the time without a change")
+    @Needs(STORE_TIME)
+    void expireRenewsThePresentDuration() {
+        SyncMap<Counter> map = nodes().open().map(nodes().counters());
+        SyncMap<Counter> other = nodes().open().map(map.topic());
+        Duration idle = Duration.ofSeconds(100);
+        Versioned<Counter> written = map.put("key", ONE, LeaseOptions.ttl(idle));
+
+        nodes().advance(Duration.ofSeconds(60));
+        assertThat(other.expire("key", idle)).isTrue();
+        nodes().advance(Duration.ofSeconds(60));
+        assertThat(join(map.expireAsync("key", idle))).isTrue();
+        nodes().advance(Duration.ofSeconds(60));
+
+        assertThat(map.get("key")).contains(written);
+        nodes().advance(Duration.ofSeconds(60));
+        assertThat(map.expire("key", idle)).isFalse();
+        assertThat(map.get("key")).isEmpty();
+    }
+
+    @Test
+    @DisplayName("S58: expire sets another duration, keeps the latest value, and creates no entry")
+    void expireSetsAnotherDuration() {
+        SyncMap<Counter> map = nodes().open().map(nodes().counters());
+        map.update("key", any -> ONE);
+        nodes().open().map(map.topic()).put("key", TWO);
+
+        assertThat(map.expire("key", HOUR.multipliedBy(3))).isTrue();
+        assertThat(join(map.expireAsync("key", HOUR))).isTrue();
+
+        assertThat(map.get("key").orElseThrow().value()).isEqualTo(TWO);
+        assertThat(map.timeToLive("key").orElseThrow()).isBetween(HOUR.dividedBy(2), HOUR);
+        assertThat(map.expire("absent", HOUR)).isFalse();
+        assertThat(map.get("absent")).isEmpty();
+        assertThatIllegalArgumentException().isThrownBy(() -> map.expire("key", Duration.ZERO));
+    }
+
+    @Test
+    @DisplayName("S58: expire refuses an entry with a renewable lease")
+    void expireRefusesARenewableLease() {
+        SyncMap<Counter> map = nodes().open().map(nodes().counters());
+        map.put("key", ONE, LeaseOptions.ttl(HOUR));
+        nodes().open().map(map.topic()).put("key", ONE, LeaseOptions.lease("holder", HOUR));
+
+        assertThatExceptionOfType(RejectedException.class)
+                .isThrownBy(() -> map.expire("key", HOUR))
+                .withMessageContaining("keepAlive");
+
+        assertThat(leaseOf(map, "key")).isEqualTo("holder");
     }
 
     @Test

@@ -86,9 +86,7 @@ class EntryExamplesTest {
         SyncMap<String> sessions = service.map(remote.topic());
 
         for (String token : List.of("valid", "expired")) {
-            LeaseOptions idle = LeaseOptions.ttl(Duration.ofMinutes(30));
-            boolean isLoggedIn =
-                    sessions.updateIfPresent(token, user -> user, idle).isPresent();
+            boolean isLoggedIn = sessions.expire(token, Duration.ofMinutes(30));
             show(isLoggedIn);
         }
 

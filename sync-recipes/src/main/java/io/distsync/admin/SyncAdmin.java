@@ -137,6 +137,9 @@ public final class SyncAdmin {
         checkLength("expected", action.expected());
         checkLength("actor", actor);
         checkLength("reason", reason);
+        if (!reason.isEmpty() && reason.isBlank()) {
+            throw new IllegalArgumentException("reason must not consist of white space");
+        }
     }
 
     private static void checkLength(String name, String text) {

@@ -6,6 +6,7 @@ import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
 import io.distsync.backend.RequestId;
 import io.distsync.backend.TopicOptions;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.io.DataInputStream;
@@ -94,7 +95,9 @@ final class BackupReader {
         Version version = readVersion();
         Payload payload = readPayload();
         LeaseRule.Set lease = new LeaseRule.Set(in.readUTF(), in.readLong());
-        return new Item.Put(new Entry(key, payload, version, lease.id()), new Expiry(lease.ttlMillis(), in.readLong()));
+        return new Item.Put(
+                new Entry(key, payload, version, LeaseChoice.idOfRemainder(lease.id())),
+                new Expiry(lease.ttlMillis(), in.readLong()));
     }
 
     private Item readCommit() throws IOException {

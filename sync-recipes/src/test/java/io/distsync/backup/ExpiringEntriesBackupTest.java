@@ -8,11 +8,14 @@ import static io.distsync.backup.DirectStore.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.distsync.SyncMap;
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.backend.Entry;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.SyncBackend;
+import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.recipe.queue.MinimumHoldMarkers;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +45,22 @@ class ExpiringEntriesBackupTest extends BackupTestBase {
         assertThat(to.entries("offers")).hasSize(1).isEqualTo(from.entries("offers"));
         time.advance(Duration.ofMillis(1));
         assertThat(to.entries("offers")).isEmpty();
+    }
+
+    @Test
+    @DisplayName("S58: expire gives a restored entry its whole time to live")
+    void restoredEntryIsNotRenewedWithItsRemainingTime() throws IOException {
+        Duration idle = Duration.ofMinutes(60);
+        from.write("sessions", Mutation.put("ada", text("1"), LeaseChoice.timeToLive(idle)));
+        time.advance(Duration.ofMinutes(50));
+        backUp(source);
+        restore(target);
+
+        try (SyncService service = SyncService.using(target)) {
+            SyncMap<String> sessions = service.map(Topic.of("sessions", String.class));
+            assertThat(sessions.expire("ada", idle)).isTrue();
+            assertThat(sessions.timeToLive("ada")).contains(idle);
+        }
     }
 
     @Test

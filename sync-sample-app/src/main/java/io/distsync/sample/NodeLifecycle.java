@@ -186,7 +186,9 @@ final class NodeLifecycle implements SmartLifecycle {
                         .map(LeaderTerm::token)
                         .map(FencingToken::toString)
                         .orElse("");
-        return node(registration == null ? listed : registration.instance(), term);
+        ServiceInstance own = registration == null ? listed : registration.instance();
+        // Only the list shows that an operator has taken the node out of service.
+        return node(own.status() == InstanceStatus.UP ? own.withStatus(listed.status()) : own, term);
     }
 
     private static Node node(ServiceInstance instance, String term) {

@@ -191,10 +191,13 @@ class ClusterTest {
 
     private static void assertCatchesUp(Visitor visitor, String ended) {
         visitor.clicks(ended + "-power");
-        visitor.sees(ended + "-calls", "4 at start.*");
+        visitor.sees(ended + "-status", "starting");
+        visitor.clicks(
+                NODES.stream().filter(node -> !node.equals(ended)).findFirst().orElseThrow() + "-increment");
+        visitor.sees(ended + "-calls", "5 at start.*");
         visitor.sees(ended + "-status", "running");
         visitor.clicks("burst");
-        NODES.forEach(node -> visitor.sees(node + "-calls", "304 .*\n303 .*\n302 .*"));
+        NODES.forEach(node -> visitor.sees(node + "-calls", "305 .*\n304 .*\n303 .*"));
     }
 
     private static void assertUpdateArrives(Visitor visitor, String source, List<String> nodes, int counter) {

@@ -333,7 +333,9 @@ class ConsoleOutcomesTest {
         operator.click("[data-action=edit]");
 
         save("{\n\n  \"requests\": \"many\"\n}");
-        operator.sees("dialog", "The value has a wrong type or format in property 'requests', on line 3.");
+        operator.sees(
+                "dialog",
+                "The value has a wrong type or format in property 'requests', on line 3; 'requests' has the type ");
 
         service.send(topic, new Limit(4711));
         save("{\"requests\": 2}");

@@ -22,6 +22,7 @@ import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
@@ -117,6 +118,10 @@ public final class Browser implements AutoCloseable {
         show(tab);
         driver.close();
         driver.switchTo().window(driver.getWindowHandles().iterator().next());
+    }
+
+    public void doubleClick(String id) {
+        new Actions(driver).doubleClick(element(id)).perform();
     }
 
     public void click(String id) {

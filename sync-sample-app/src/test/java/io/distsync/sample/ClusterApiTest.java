@@ -3,13 +3,20 @@ package io.distsync.sample;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.admin.Action;
+import io.distsync.admin.Resource;
+import io.distsync.admin.ResourceKind;
+import io.distsync.admin.ResourceQuery;
+import io.distsync.registry.SyncRegistry;
 import io.distsync.sample.Api.Response;
 import io.distsync.testsupport.tier.ServerTest;
 import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -45,6 +52,33 @@ class ClusterApiTest {
         assertThat(node.at("/host").asString()).isEqualTo("localhost");
         assertThat(node.at("/port").asInt()).isEqualTo(port);
         assertThat(node.at("/status").asString()).isEqualTo("UP");
+    }
+
+    @Test
+    void ownPageShowsThatTheNodeIsOutOfService(@Autowired SyncRegistry registry) {
+        offer(registry.inventory(), "out-of-service");
+        eventually()
+                .until(() -> api.get("/api/nodes")
+                        .json()
+                        .at("/nodes/0/status")
+                        .asString()
+                        .equals("DRAINING"));
+
+        offer(registry.inventory(), "in-service");
+        eventually()
+                .until(() -> api.get("/api/nodes")
+                        .json()
+                        .at("/nodes/0/status")
+                        .asString()
+                        .equals("UP"));
+    }
+
+    private static void offer(ResourceKind services, String action) {
+        Resource.Offer offer = services.find("sample", ResourceQuery.defaults()).orElseThrow().actions().stream()
+                .filter(each -> each.name().equals(action))
+                .findFirst()
+                .orElseThrow();
+        services.perform(new Action(services.name(), "sample", action, offer.target(), offer.expected(), Map.of()));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -275,6 +276,19 @@ class LivePageTest {
 
         browser.await(driver -> browser.text("resign-message").startsWith("Resigned. "));
         browser.awaitText("leader", "tester is the leader.");
+    }
+
+    @Test
+    @FullBuildTest
+    void lossOfTheLockIsASentenceOfItsOwnThatGoesAway() {
+        browser.answer("api/nodes", 200, """
+                {"node": "b", "status": "CURRENT", "nodes": [
+                  {"name": "a", "status": "UP", "leaderSince": null, "lock": {"state": "LOST", "at": "%s"}},
+                  {"name": "b", "status": "UP", "leaderSince": null, "lock": {"state": "HELD", "token": "1", "at": "%1$s"}}]}""".formatted(Instant.now()));
+
+        browser.await(driver -> browser.text("lock-lost").startsWith("Node a lost the lock at "));
+        assertThat(browser.text("lock-holder")).isEqualTo("b holds the lock with this token:");
+        browser.awaitText("lock-lost", "");
     }
 
     @Test

@@ -1,13 +1,12 @@
 package io.distsync.backend.kafka;
 
-import org.apache.kafka.common.config.ConfigDef;
-import java.util.List;
 import io.distsync.internal.concurrent.Randomness;
 import io.distsync.version.Limits;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -21,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -270,7 +270,8 @@ final class ClientConfig {
         config.put(AdminClientConfig.RETRY_BACKOFF_MAX_MS_CONFIG, 1_000);
         config.put(AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, 50);
         config.put(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 1_000);
-        // Kafka's recovery logs thousands of lines a second during an outage. KafkaBroadcaster replaces the clients instead.
+        // Kafka's recovery logs thousands of lines a second during an outage. KafkaBroadcaster replaces the clients
+        // instead.
         config.put("metadata.recovery.strategy", "none");
         return config;
     }

@@ -197,8 +197,8 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     /** Creates the clients outside the monitor, because their DNS lookups may block. */
     private void open(Outbox outbox) {
         Admin admin = create(clients.describeAdmin(), clients::admin);
-        BrokerHeartbeat heartbeat =
-                new BrokerHeartbeat(clients.describeAdmin(), admin, settings.heartbeat(), scheduler, time, unreachableSince);
+        BrokerHeartbeat heartbeat = new BrokerHeartbeat(
+                clients.describeAdmin(), admin, settings.heartbeat(), scheduler, time, unreachableSince);
         List<ClientCheck> checks = new ArrayList<>();
         Producer<byte[], byte[]> producer = null;
         try {

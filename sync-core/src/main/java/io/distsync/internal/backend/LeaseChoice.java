@@ -2,6 +2,8 @@ package io.distsync.internal.backend;
 
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Payload;
+import io.distsync.version.Limits;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The lease rules of a write: one for an absent entry, and one for an existing entry. */
@@ -13,6 +15,17 @@ public record LeaseChoice(LeaseRule onCreate, LeaseRule onReplace) {
     /** Returns the choice that applies the rule to every entry. */
     public static LeaseChoice always(LeaseRule rule) {
         return new LeaseChoice(rule, rule);
+    }
+
+    /** Returns the fixed lease of a time to live. Its id names the duration, so a renewal of that id succeeds only for the same duration. */
+    public static LeaseRule.Set timeToLive(Duration ttl) {
+        long millis = Limits.checkLease(ttl);
+        return new LeaseRule.Set("sync.fixed:" + millis + "ms", millis);
+    }
+
+    /** Returns the id for a lease that continues with its remaining time, which an id of {@link #timeToLive} would misstate. */
+    public static String idOfRemainder(String id) {
+        return id.matches("sync\\.fixed:\\d+ms") ? id + "-remainder" : id;
     }
 
     /** Returns whether the write must know if the entry exists. */

@@ -35,6 +35,9 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
     /** The entries to read. Only such a call counts against the budget, and waits for the window of requests. */
     private @Nullable Selection selection;
 
+    /** Whether the call has an unknown outcome if it ends without a reply. */
+    boolean hasEffect;
+
     private volatile boolean isWaiting;
     private int attempts; // needs no lock, because attempts never overlap
 
@@ -59,6 +62,7 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
 
     /** Sends the request and waits for the outcome. */
     public R run() {
+        BlockingCalls.checkRead(client());
         markBlocking();
         enter();
         return await();
@@ -117,6 +121,7 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
         if (isDone()) {
             return;
         }
+        var unused = hasEffect && markSent();
         attempts++;
         try {
             request.get().whenComplete((reply, failure) -> {

@@ -190,6 +190,11 @@ public final class TopicClient<T> {
         }
     }
 
+    CompletionStage<List<Lease>> renew(List<Lease> fixed) {
+        Supplier<CompletionStage<List<Lease>>> request = () -> context.backend().keepAlive(fixed);
+        return throttle == null ? request.get() : throttle.read(request, gone -> Page.NOTHING);
+    }
+
     CompletionStage<List<Lease>> keepAlive(List<Lease> leases) {
         RequestWindow window = context.window();
         if (window != null) {

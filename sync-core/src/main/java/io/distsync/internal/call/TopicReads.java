@@ -120,6 +120,15 @@ public final class TopicReads<T> {
                         .map(Duration::ofMillis));
     }
 
+    /** Restarts the time to live of an entry, and returns whether it has this lease. Unlike a holder's renewal, it waits for the window. */
+    public ReadOperation<List<Lease>, Boolean> renew(String key, String leaseId) {
+        List<Lease> lease = List.of(new Lease(client.format().topic().name(), key, leaseId));
+        ReadOperation<List<Lease>, Boolean> renewal =
+                ReadOperation.of(client, Selection.keys(key), () -> client.renew(lease), List::isEmpty);
+        renewal.hasEffect = true;
+        return renewal;
+    }
+
     /** Renews the leases and returns those that are gone. */
     public ReadOperation<List<Lease>, List<Lease>> keepAlive(Collection<Lease> leases) {
         List<Lease> all = List.copyOf(leases);

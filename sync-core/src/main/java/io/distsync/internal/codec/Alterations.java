@@ -150,7 +150,7 @@ record Alterations(JsonForm<?> form, Set<String> kept, boolean listsComputed) {
         }
     }
 
-    private static String withoutIndexes(String path) {
+    static String withoutIndexes(String path) {
         return path.replaceAll("\\[\\d+]", "[]");
     }
 }

@@ -3,6 +3,7 @@ package io.distsync.internal.codec;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.error.UndecodableStateException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,16 @@ public final class ExactFormat<T> {
      */
     public List<String> alteredPaths(byte[] edited, byte[] stored) {
         return json == null ? List.of() : Alterations.of(json.reader(), edited, stored);
+    }
+
+    /** Returns the simple name of each declared property's type in an example, by the property's path without indexes. */
+    public Map<String, String> propertyTypes(T example) {
+        return json == null ? Map.of() : PropertyPaths.types(json.usualForm(), example);
+    }
+
+    /** Returns the paths of the properties that an example declares, and the edit lacks. The edit need not be decodable. */
+    public List<String> missingPaths(byte[] edited, T example) {
+        return json == null ? List.of() : PropertyPaths.missing(json.usualForm(), example, edited);
     }
 
     /** Returns the paths of the value's fields that the JSON codec does not store, such as those without a getter. */

@@ -41,6 +41,18 @@ final class PropertyPaths {
         return List.copyOf(paths);
     }
 
+    static <T> Map<String, String> types(JsonForm<T> form, T value) {
+        Map<String, String> types = new HashMap<>();
+        form.outline(value).root().flattened().stream()
+                .filter(Part::isBean)
+                .forEach(bean -> form.layout(bean.type())
+                        .properties()
+                        .forEach(property -> types.put(
+                                Alterations.withoutIndexes(bean.pathOf(property.name())),
+                                property.accessor().getRawType().getSimpleName())));
+        return types;
+    }
+
     /** Returns the paths of the fields that no JSON holds, although the application does not ignore them. */
     static <T> List<String> unstored(JsonForm<T> form, T value) {
         return form.outline(value).root().flattened().stream()

@@ -158,10 +158,6 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         }
     }
 
-    final void reportMissedChanges(Version from, Version to, ResetCause cause) {
-        reportMissedChanges(from, to, cause.description(), "Implement onReset to handle such a gap");
-    }
-
     final void reportMissedChanges(Version from, Version to, String reason, String advice) {
         LogEvent.LISTENER_MISSED_CHANGES
                 .on(log)

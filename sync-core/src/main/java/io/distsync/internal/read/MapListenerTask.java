@@ -101,7 +101,7 @@ final class MapListenerTask<V> extends ListenerTask<V> {
                     : "It receives those whose entries are still stored" + inferredRemovals();
             reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), advice);
         } else if (isLate) {
-            reportMissedChanges(gap.from(), gap.to(), gap.cause());
+            reportMissedChanges(gap.from(), gap.to(), gap.cause().description(), "It receives the current entries");
         } else if (!isRecoveringRecipe()) {
             String consequence = cursor.view.hasSnapshots()
                     ? "It receives the last value of each changed entry" + inferredRemovals()
@@ -169,7 +169,8 @@ final class MapListenerTask<V> extends ListenerTask<V> {
         Step.Gap<V> gap = gapWithUnknownEntries;
         if (gap != null && cursor.view instanceof PrivateView<V> own) {
             own.onMissedRemovals();
-            reportMissedChanges(gap.from(), gap.to(), gap.cause());
+            reportMissedChanges(
+                    gap.from(), gap.to(), gap.cause().description(), "Implement onReset to handle such a gap");
             report(new SkippedChangesException(gap.from(), gap.to()));
         }
     }

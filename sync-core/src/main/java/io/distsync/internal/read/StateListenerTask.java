@@ -68,7 +68,7 @@ final class StateListenerTask<T> extends ListenerTask<T> {
         lastDelivered = state.version();
         recordReset(from, to, cause);
         if (cause == ResetCause.LATE_START) {
-            reportMissedChanges(from, to, cause);
+            reportMissedChanges(from, to, cause.description(), "It receives the current state");
         } else if (cause == ResetCause.OVERFLOW || !state.version().equals(from)) {
             reportGap(from, to, cause, "It receives the current state. Use Delivery.LATEST if it needs no other");
         }

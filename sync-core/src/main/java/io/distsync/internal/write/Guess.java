@@ -20,6 +20,18 @@ final class Guess {
 
     /* Threads. The fields change only inside a step. A plan reads them outside, and is discarded if its guess was replaced. */
 
+    private enum LeaseKind {
+        /** A view does not show leases. */
+        UNKNOWN,
+        NONE,
+        FIXED,
+        RENEWABLE;
+
+        static LeaseKind of(@Nullable String id) {
+            return id == null ? NONE : new LeaseRule.Set(id, 1).isFixed() ? FIXED : RENEWABLE;
+        }
+    }
+
     private @Nullable Payload payload;
 
     /** Is {@code null} while the guess is pending. */
@@ -27,8 +39,7 @@ final class Guess {
 
     private final boolean isPresent;
 
-    /** Is {@code null} if the lease is unknown, because a view does not show it. */
-    private @Nullable Boolean hasLease;
+    private LeaseKind lease;
 
     /** The newest grant that is known to precede this state, so that its holder may start from it (L22). */
     long grant;
@@ -39,39 +50,36 @@ final class Guess {
     private @Nullable Change replacement;
 
     private Guess(
-            @Nullable Payload payload,
-            @Nullable Version version,
-            boolean isPresent,
-            @Nullable Boolean hasLease,
-            long grant) {
+            @Nullable Payload payload, @Nullable Version version, boolean isPresent, LeaseKind lease, long grant) {
         this.payload = payload;
         this.version = version;
         this.isPresent = isPresent;
-        this.hasLease = hasLease;
+        this.lease = lease;
         this.grant = grant;
     }
 
     /** Returns what the store has shown, which is {@code null} for an absent entry. */
     static Guess of(@Nullable Entry entry, long grant) {
         return entry == null
-                ? new Guess(null, Version.ABSENT, false, false, grant)
-                : new Guess(entry.payload(), entry.version(), true, entry.leaseId() != null, grant);
+                ? new Guess(null, Version.ABSENT, false, LeaseKind.NONE, grant)
+                : new Guess(entry.payload(), entry.version(), true, LeaseKind.of(entry.leaseId()), grant);
     }
 
     /** Returns an entry whose lease is unknown. It inherits the grant of an older state. */
     static Guess ofView(Version version, Payload payload, @Nullable Guess older) {
-        Guess guess = new Guess(payload, version, true, null, older == null || !older.isPresent ? 0 : older.grant);
+        Guess guess = new Guess(
+                payload, version, true, LeaseKind.UNKNOWN, older == null || !older.isPresent ? 0 : older.grant);
         guess.isFromView = true;
         return guess;
     }
 
     /** Returns the pending result of a mutation. */
     static Guess after(Mutation mutation, @Nullable Guess before, long grant) {
-        Boolean hasLease = mutation.lease() instanceof LeaseRule.Set;
+        LeaseKind lease = LeaseKind.of(mutation.lease() instanceof LeaseRule.Set set ? set.id() : null);
         if (mutation.lease() instanceof LeaseRule.Keep) {
-            hasLease = before == null ? null : before.hasLease;
+            lease = before == null ? LeaseKind.UNKNOWN : before.lease;
         }
-        return new Guess(mutation.payload(), null, !(mutation instanceof Mutation.Delete), hasLease, grant);
+        return new Guess(mutation.payload(), null, !(mutation instanceof Mutation.Delete), lease, grant);
     }
 
     /** Returns {@code null} for an absent entry, and for the pending sum of an addition. */
@@ -99,12 +107,16 @@ final class Guess {
     }
 
     /** Returns whether a write with this rule may change the lease. A new lease always starts a new time to live. */
-    boolean isLeaseChangedBy(LeaseRule lease) {
-        return lease instanceof LeaseRule.Set || (lease instanceof LeaseRule.None && !Boolean.FALSE.equals(hasLease));
+    boolean isLeaseChangedBy(LeaseRule rule) {
+        return rule instanceof LeaseRule.Set || (rule instanceof LeaseRule.None && lease != LeaseKind.NONE);
     }
 
     boolean isLeaseKnown() {
-        return hasLease != null;
+        return lease != LeaseKind.UNKNOWN;
+    }
+
+    boolean hasRenewableLease() {
+        return lease == LeaseKind.RENEWABLE;
     }
 
     /** Returns the heap that the entry takes as bytes and as an object. */
@@ -121,7 +133,7 @@ final class Guess {
     /** Works like {@link #confirm(long)}, for an entry that the store has returned. */
     void confirm(@Nullable Entry entry, long laterGrant) {
         confirm(laterGrant);
-        hasLease = entry != null && entry.leaseId() != null;
+        lease = LeaseKind.of(entry == null ? null : entry.leaseId());
     }
 
     /** Ends the pending state with the change of its mutation, which is {@code null} if it has deleted nothing. */

@@ -1,6 +1,7 @@
 package io.distsync.internal.write;
 
 import io.distsync.backend.Change;
+import io.distsync.internal.call.BlockingCalls;
 import io.distsync.internal.call.TopicClient;
 import io.distsync.internal.concurrent.Carriers;
 import io.distsync.internal.concurrent.TransactionWatch;
@@ -106,7 +107,7 @@ final class TopicWrites implements Steps {
 
     /** Begins a blocking call, which the same thread must {@link #finish}. A write without inputs proceeds meanwhile. */
     void submit(Write<?> write) {
-        BlockingWrites.check(write);
+        BlockingCalls.checkWrite(client, write.spanName);
         write.markBlocking();
         write.caller = Thread.currentThread();
         write.mayStarve = Carriers.mayStarveCurrentThread();

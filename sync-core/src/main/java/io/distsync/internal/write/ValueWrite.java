@@ -6,11 +6,13 @@ import io.distsync.backend.Change;
 import io.distsync.backend.LeaseRule;
 import io.distsync.backend.Mutation;
 import io.distsync.backend.Payload;
+import io.distsync.error.RejectedException;
 import io.distsync.internal.backend.LeaseChoice;
 import io.distsync.internal.call.TopicClient;
 import io.distsync.internal.context.Budget;
 import io.distsync.internal.context.SwapResult;
 import io.distsync.internal.context.TopicFormat;
+import io.distsync.internal.message.Text;
 import io.distsync.version.Limits;
 import io.distsync.version.Version;
 import java.util.List;
@@ -158,6 +160,28 @@ abstract class ValueWrite<T, R> extends Write<R> {
                         applies ? Objects.requireNonNull(applied.entry()).version() : Version.ABSENT;
                 return new SwapResult(stored, entry.versionOrEarlier(), applies, after);
             });
+        }
+    }
+
+    /** Gives an existing entry a time to live, and keeps its value. */
+    static final class Expire<T> extends ValueWrite<T, Boolean> {
+
+        private final LeaseRule lease;
+
+        Expire(TopicClient<T> client, String key, LeaseRule lease) {
+            super(client, "update", key, true);
+            this.lease = lease;
+            this.dependsOnLease = true;
+        }
+
+        @Override
+        Plan<Boolean> planFrom(List<Guess> guesses) {
+            Payload stored = guesses.get(0).payload();
+            if (guesses.get(0).hasRenewableLease()) {
+                throw new RejectedException("entry '" + Text.quote(key) + "' of topic '" + format.givenName()
+                        + "' has a renewable lease, which expire would take from its holder; renew it with keepAlive");
+            }
+            return Plan.of(stored == null ? null : Mutation.put(key, stored, lease), applied -> stored != null);
         }
     }
 

@@ -60,7 +60,7 @@ abstract class Write<R> extends Operation<R> {
     /** Whether the caller has chosen the versions, and receives a conflict as the result. */
     boolean isConditional;
 
-    /** Whether the write leaves an unchanged value alone unless it has a lease, which a view does not show. */
+    /** Whether the plan depends on the lease of its entry, which a view does not show. */
     boolean dependsOnLease;
 
     /** The reason why the arguments cannot be stored. */

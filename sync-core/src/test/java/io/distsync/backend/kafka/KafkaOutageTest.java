@@ -1,10 +1,5 @@
 package io.distsync.backend.kafka;
 
-import java.util.Objects;
-import io.distsync.testsupport.tier.FullBuildTest;
-import io.distsync.testsupport.tier.ServerTest;
-import io.distsync.testsupport.net.Ports;
-import io.distsync.testsupport.net.FaultProxy;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,13 +11,18 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.redis.RedisSyncBackend;
 import io.distsync.testsupport.kafka.KafkaProcess;
+import io.distsync.testsupport.net.FaultProxy;
+import io.distsync.testsupport.net.Ports;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,7 +76,8 @@ class KafkaOutageTest {
             first.kill();
 
             assertSilence(service);
-            assertThat(Objects.requireNonNull(node.info().broadcast()).unreachableSince()).isNotNull();
+            assertThat(Objects.requireNonNull(node.info().broadcast()).unreachableSince())
+                    .isNotNull();
             try (KafkaProcess second = KafkaProcess.launch()) {
                 bootstrap.retarget(second.port());
                 assertRecordsArrive(node, service);
@@ -94,13 +95,16 @@ class KafkaOutageTest {
 
     private void assertSilence(SyncService service) {
         int[] seen = {-1};
-        eventually().pollInterval(Duration.ofMillis(100)).during(Duration.ofSeconds(5)).until(() -> {
-            service.optimisticUpdate(TOPIC, number -> number + 1);
-            int before = seen[0];
-            seen[0] = lines.list.size();
-            assertThat(seen[0]).isLessThan(MAX_LINES);
-            return seen[0] == before;
-        });
+        eventually()
+                .pollInterval(Duration.ofMillis(100))
+                .during(Duration.ofSeconds(5))
+                .until(() -> {
+                    service.optimisticUpdate(TOPIC, number -> number + 1);
+                    int before = seen[0];
+                    seen[0] = lines.list.size();
+                    assertThat(seen[0]).isLessThan(MAX_LINES);
+                    return seen[0] == before;
+                });
     }
 
     private KafkaSyncBackend nodeAt(int port) {

@@ -1,18 +1,11 @@
 package io.distsync.backend.redis;
 
-import io.distsync.backend.redis.internal.connection.NoServers;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.backend.redis.internal.connection.Server;
-import io.distsync.backend.redis.internal.connection.Topology;
+import io.distsync.backend.redis.internal.connection.NoServers;
 import io.distsync.backend.redis.internal.script.Names;
 import io.distsync.backend.redis.internal.script.Sharding;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DueSlotsTest {

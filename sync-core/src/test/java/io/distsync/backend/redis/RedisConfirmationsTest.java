@@ -35,7 +35,8 @@ class RedisConfirmationsTest extends DurableRedisTestCase {
 
     @Test
     void backendDeclaresLossesIfItNeverWaitsForReplicas() {
-        try (SyncBackend plain = builder().waitForReplicas(0, Duration.ofMillis(300)).build();
+        try (SyncBackend plain =
+                        builder().waitForReplicas(0, Duration.ofMillis(300)).build();
                 SyncBackend replicated =
                         builder().waitForReplicas(1, Duration.ofMillis(300)).build()) {
             assertThat(plain.info().details()).containsKey(BackendInfo.FAILOVER_LOSES);
@@ -79,7 +80,9 @@ class RedisConfirmationsTest extends DurableRedisTestCase {
                     .toList();
 
             eventually("a read shows the first commit before its confirmation")
-                    .until(() -> !answer(replicated.read("t0", Selection.keys("n"))).entries().isEmpty());
+                    .until(() -> !answer(replicated.read("t0", Selection.keys("n")))
+                            .entries()
+                            .isEmpty());
             assertThat(commits).noneMatch(CompletableFuture::isDone);
             replica.call("REPLICAOF", "127.0.0.1", String.valueOf(server.port()));
 

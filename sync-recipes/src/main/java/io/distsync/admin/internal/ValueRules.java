@@ -36,7 +36,7 @@ final class ValueRules {
 
     /** Matches the end of a message of the JSON codec, which omits its cause because that may quote the value. */
     private static final Pattern FAULT = Pattern.compile(
-            ": (?<exception>\\w+)(?: by \\w+)?(?<property> in property '.*')? at line (?<line>\\d+), column \\d+"
+            ": (?<exception>\\w+)(?: by \\w+)?(?: in property '(?<property>.*)')? at line (?<line>\\d+), column \\d+"
                     + "(?<constant>; .* lacks the stored constant.*)?$");
 
     private static final Map<String, String> CAUSES = Map.of(
@@ -150,7 +150,7 @@ final class ValueRules {
                     isJson && given.unknown().isEmpty() && given.missing().isEmpty();
             replacement = fits ? target.encode(given.value()) : bytes;
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException(explain(reasonOf(e)));
+            throw new IllegalArgumentException(explain(reasonOf(e), exact, bytes, stored));
         }
         refuse(
                 "has properties that " + type() + " does not declare",
@@ -162,21 +162,47 @@ final class ValueRules {
         if (!altered.isEmpty()) {
             throw new IllegalArgumentException(
                     type() + " would not keep " + (altered.contains("") ? "the value" : named(altered))
-                            + " as it is written; check for null, quotes, too many digits, repeated elements and the rules of its constructor");
+                            + " as it is written; check for null, quotes, too many digits, repeated elements and the rules of its constructor"
+                            + typesOf(altered, exact, stored));
         }
         return replacement;
     }
 
     /** Rewords the message of the codec for the operator who has typed the value. */
-    private String explain(String reason) {
+    private String explain(String reason, ExactFormat<Object> exact, byte[] bytes, byte[] stored) {
         Matcher fault = FAULT.matcher(reason);
         String cause = fault.find() ? CAUSES.get(fault.group("exception")) : null;
         if (cause == null) {
             return "the value is no " + type() + ": " + reason.replace("the stored", "the");
         }
         String property = fault.group("property");
-        return "the value has " + (fault.group("constant") == null ? cause : "an unknown constant")
-                + (property == null ? "" : property + ", on line " + fault.group("line"));
+        String text = "the value has " + (fault.group("constant") == null ? cause : "an unknown constant")
+                + (property == null ? "" : " in property '" + property + "', on line " + fault.group("line"));
+        List<String> missing = example(exact, stored)
+                .map(example -> exact.missingPaths(bytes, example))
+                .orElse(List.of());
+        return missing.isEmpty() || !fault.group("exception").equals("ValueInstantiationException")
+                ? text + typesOf(property == null ? List.of() : List.of(property), exact, stored)
+                : text + "; it lacks " + named(missing) + typesOf(missing, exact, stored);
+    }
+
+    /** Names the declared types of those properties that the stored value shows. */
+    private static String typesOf(List<String> paths, ExactFormat<Object> exact, byte[] stored) {
+        Map<String, String> types =
+                example(exact, stored).map(exact::propertyTypes).orElse(Map.of());
+        return withoutIndexes(paths).stream()
+                .filter(types::containsKey)
+                .limit(MAX_NAMED_PROPERTIES)
+                .map(path -> "; '" + Text.quote(path) + "' has the type " + types.get(path))
+                .collect(Collectors.joining());
+    }
+
+    private static Optional<Object> example(ExactFormat<Object> exact, byte[] stored) {
+        try {
+            return Optional.of(exact.inspect(stored).value());
+        } catch (RuntimeException undecodable) {
+            return Optional.empty();
+        }
     }
 
     /** Removes the white space between the tokens of well-formed JSON. Every token keeps its text. */

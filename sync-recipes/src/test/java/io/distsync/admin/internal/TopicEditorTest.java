@@ -11,13 +11,17 @@ import io.distsync.Topic;
 import io.distsync.admin.Action;
 import io.distsync.admin.KindUnderTest;
 import io.distsync.admin.Resource;
+import io.distsync.admin.SyncAdmin;
 import io.distsync.backend.SyncBackend;
 import java.time.DayOfWeek;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The offers and messages of the editor, which do not depend on the store. */
 class TopicEditorTest {
@@ -44,10 +48,10 @@ class TopicEditorTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            "MONDAY" | "many"     | the value has a wrong type or format in property 'requests', on line 4
-            "MONDAY" | [1]        | the value has a wrong type or format in property 'requests', on line 4
-            "MONDAY" | 3000000000 | the value has a number that is out of range in property 'requests', on line 4
-            "SOON"   | 1          | the value has an unknown constant in property 'day', on line 3
+            "MONDAY" | "many"     | the value has a wrong type or format in property 'requests', on line 4; 'requests' has the type int
+            "MONDAY" | [1]        | the value has a wrong type or format in property 'requests', on line 4; 'requests' has the type int
+            "MONDAY" | 3000000000 | the value has a number that is out of range in property 'requests', on line 4; 'requests' has the type int
+            "SOON"   | 1          | the value has an unknown constant in property 'day', on line 3; 'day' has the type DayOfWeek
             "MONDAY" | -1         | the value has content that its constructor rejects
             """)
     @DisplayName("O33: a refused edit names the cause, the property and the line of the request")
@@ -59,6 +63,38 @@ class TopicEditorTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> topics.kind().perform(edit))
                 .withMessage(message);
+    }
+
+    record Noted(long counter, String note) {
+
+        Noted {
+            Objects.requireNonNull(note);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"counter\": 1}", "{\"counter\": 1, \"note\": 5}"})
+    @DisplayName("O33: a refused edit names a missing or converted property and its type")
+    void refusalNamesTheType(String value) {
+        service.send(Topic.of("noted", Noted.class), new Noted(0, ""));
+        Action edit = topics.offered("noted", "edit").withArgument("value", value);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> topics.kind().perform(edit))
+                .withMessageEndingWith("; 'note' has the type String");
+    }
+
+    @Test
+    void reasonOfWhiteSpaceIsRefused() {
+        service.send(TOPIC, LIMIT);
+        SyncAdmin admin = SyncAdmin.create(service, List.of(topics.kind()));
+        Action edit = topics.offered("limit", "edit").withArgument("value", "{\"requests\": 2, \"day\": \"MONDAY\"}");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> admin.perform(edit, "olga", "  "))
+                .withMessageContaining("reason");
+
+        assertThat(service.fetchLatest(TOPIC).orElseThrow().value()).isEqualTo(LIMIT);
     }
 
     @Test

@@ -1,8 +1,5 @@
 package io.distsync.backend.redis;
 
-import io.distsync.testsupport.tier.FullBuildTest;
-import io.distsync.testsupport.tier.ServerTest;
-import io.distsync.testsupport.net.FaultProxy;
 import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,10 +8,13 @@ import io.distsync.SyncService;
 import io.distsync.backend.SyncBackend;
 import io.distsync.lock.LockGrant;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package io.distsync.backend.redis;
 
-import io.distsync.testsupport.tier.FullBuildTest;
-import io.distsync.testsupport.tier.ServerTest;
 import static io.distsync.testsupport.redis.RedisSentinels.MASTER;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +18,8 @@ import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisSentinels;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
+import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
@@ -54,7 +54,8 @@ class RedisSilentReplicaTest {
     }
 
     @Test
-    @DisplayName("B88: writes wait from the arrival of a replica until its departure, while reads and renewals continue")
+    @DisplayName(
+            "B88: writes wait from the arrival of a replica until its departure, while reads and renewals continue")
     void writesWaitWhileThePrimaryListsAReplica() {
         RedisServer primary = primary();
         SyncService node = node(at(primary));
@@ -74,7 +75,9 @@ class RedisSilentReplicaTest {
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining(address);
         assertThat(problem(node)).contains(address);
-        eventually().during(Duration.ofSeconds(2)).until(() -> grant.isValid() && map.get("read").isPresent());
+        eventually()
+                .during(Duration.ofSeconds(2))
+                .until(() -> grant.isValid() && map.get("read").isPresent());
         replica.kill();
         awaitWrite(node);
         assertThat(problem(node)).isNull();
@@ -100,8 +103,9 @@ class RedisSilentReplicaTest {
         RedisServer primary = primary();
         replicaOf(primary).pause();
 
-        for (RedisSyncBackend.Builder builder :
-                List.of(at(primary).waitForReplicas(0, Duration.ofSeconds(1)), at(primary).allowUndetectedFailovers())) {
+        for (RedisSyncBackend.Builder builder : List.of(
+                at(primary).waitForReplicas(0, Duration.ofSeconds(1)),
+                at(primary).allowUndetectedFailovers())) {
             assertThat(waits(node(builder), primary)).isFalse();
         }
         assertThat(connections(primary)).isEqualTo(4);
@@ -112,7 +116,8 @@ class RedisSilentReplicaTest {
     @ValueSource(booleans = {false, true})
     @DisplayName("B88: a server that has a replica and refuses WAIT is rejected with the remedy")
     void serverWithoutWaitIsRejected(boolean isUnknown) {
-        RedisServer primary = isUnknown ? primary("rename-command WAIT \"\"") : primary("user default on nopass ~* &* +@all -wait");
+        RedisServer primary =
+                isUnknown ? primary("rename-command WAIT \"\"") : primary("user default on nopass ~* &* +@all -wait");
         SyncService node = node(at(primary));
         node.map(TOPIC).put("key", "value");
 

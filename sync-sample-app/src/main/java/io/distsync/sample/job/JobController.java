@@ -1,6 +1,7 @@
 package io.distsync.sample.job;
 
 import io.distsync.SyncService;
+import io.distsync.admin.ResourceQuery;
 import io.distsync.backend.BackendInfo;
 import io.distsync.job.JobRecord;
 import io.distsync.job.JobStatus;
@@ -25,6 +26,7 @@ final class JobController {
      * The job as this node sees it.
      *
      * @param shared whether the store outlives this process, which is false in local mode
+     * @param requested whether a requested run has not started yet
      * @param problem the reason why this node cannot run the job
      * @param history the ended attempts and the missed due times, newest first
      */
@@ -34,6 +36,7 @@ final class JobController {
             boolean paused,
             @Nullable Instant nextDue,
             @Nullable Attempt running,
+            boolean requested,
             @Nullable String problem,
             List<JobRecord> history) {}
 
@@ -71,8 +74,17 @@ final class JobController {
                 status.state() == JobStatus.State.PAUSED,
                 status.nextDue(),
                 running,
+                isRequested(),
                 status.problem(),
                 jobs.history(ReportJob.NAME));
+    }
+
+    /** Asks the inventory of the console, whose ids consist of the job and its namespace. */
+    private boolean isRequested() {
+        return jobs.inventory()
+                .find(ReportJob.NAME + "@default", ResourceQuery.defaults())
+                .filter(job -> job.details().get("requested") != null)
+                .isPresent();
     }
 
     @PostMapping("/run")

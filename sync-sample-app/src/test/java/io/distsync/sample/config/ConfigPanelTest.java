@@ -15,7 +15,8 @@ class ConfigPanelTest extends AbstractPanelTest {
 
         browser.type("config-text", "<b>Sale</b>");
         browser.type("config-discount", "20");
-        browser.click("config-apply");
+        browser.doubleClick("config-apply");
+        browser.awaitText("config-message", "Stored version 1.");
 
         browser.awaitText("config-banner", "<b>Sale</b>: 20% off");
         browser.awaitText("config-version", "Version 1, written by tester");

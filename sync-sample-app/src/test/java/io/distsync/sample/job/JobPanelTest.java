@@ -32,8 +32,20 @@ class JobPanelTest extends AbstractPanelTest {
         browser.click("job-run");
         awaitAttempt(1); // A manual run leaves the waiting retry alone.
 
+        browser.click("job-run");
+        browser.click("job-run");
+        browser.awaitText("job-requested", "One requested run is waiting. Further requests join it.");
+
         browser.click("job-pause");
         browser.await(driver -> browser.text("job-next").matches("[\\d:]{8}"));
+    }
+
+    @Test
+    void missedDueTimesShowTheirPeriod() {
+        browser.answer("api/job", 200, """
+                {"history": [{"due": "2027-01-01T10:00:00Z", "outcome": "MISSED", "detail": "up to 2027-01-01T10:01:30Z"}]}""");
+
+        browser.await(driver -> browser.text("job-history").matches("[\\d:]{5}:00 to [\\d:]{5}:30 none\\sMISSED"));
     }
 
     private static void awaitAttempt(int number) {

@@ -3,6 +3,7 @@ package io.distsync.boot.autoconfigure;
 import static io.distsync.boot.autoconfigure.InvalidSyncPropertyException.checkRange;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -17,6 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     injected views. From 0s (nothing waits for them) to 1d.
  * @param loadWait Maximum time for which the startup also waits for the first loads of listener methods and injected views,
  *     before the web server starts. From 0s to 1d.
+ * @param requireStoreWithin Time within which the store must answer, or the start fails. Beans that use the service are created
+ *     afterwards. By default, the application also starts during an outage. From 1ms to 1d.
  */
 @ConfigurationProperties("sync.lifecycle")
 public record SyncLifecycleProperties(
@@ -24,7 +27,8 @@ public record SyncLifecycleProperties(
         @DefaultValue("2m") Duration readinessTimeout,
         @DefaultValue("25s") Duration shutdownTimeout,
         @DefaultValue("1m") Duration loadStallTimeout,
-        @DefaultValue("30s") Duration loadWait) {
+        @DefaultValue("30s") Duration loadWait,
+        @Nullable Duration requireStoreWithin) {
 
     private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
@@ -34,5 +38,12 @@ public record SyncLifecycleProperties(
         checkRange("sync.lifecycle.shutdown-timeout", shutdownTimeout, Duration.ofSeconds(5), MAX_TIMEOUT);
         checkRange("sync.lifecycle.load-stall-timeout", loadStallTimeout, Duration.ZERO, Duration.ofDays(1));
         checkRange("sync.lifecycle.load-wait", loadWait, Duration.ZERO, Duration.ofDays(1));
+        if (requireStoreWithin != null) {
+            checkRange(
+                    "sync.lifecycle.require-store-within",
+                    requireStoreWithin,
+                    Duration.ofMillis(1),
+                    Duration.ofDays(1));
+        }
     }
 }

@@ -4,17 +4,26 @@ import io.distsync.SyncService;
 import io.distsync.backend.BackendInfo;
 import io.distsync.boot.autoconfigure.StatusSection;
 import io.distsync.codec.JacksonCodec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.springframework.core.io.ClassPathResource;
 
 /** Describes this node from memory, so that operators get an answer while the store is unreachable. */
 public record NodeOverview(SyncService service, Iterable<StatusSection> sections, String node) {
 
     static String release() {
-        return Objects.requireNonNullElse(SyncService.class.getPackage().getImplementationVersion(), "unknown");
+        try {
+            return new ClassPathResource("release.txt", NodeOverview.class)
+                    .getContentAsString(StandardCharsets.UTF_8)
+                    .strip();
+        } catch (IOException e) {
+            return "unknown";
+        }
     }
 
     Map<String, Object> describe() {

@@ -15,6 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -61,6 +62,13 @@ public class LifecycleConfiguration {
                 () -> time.getIfUnique(TimeSource::system),
                 properties.loadStallTimeout());
         return new LoadGate(context, loads, properties.loadWait(), Scheduler.threaded("distsync-first-loads"));
+    }
+
+    /** A lazy service would check its store only at the first call. */
+    @Bean
+    static LazyInitializationExcludeFilter syncEagerRequiredStore(Environment environment) {
+        return (name, definition, type) ->
+                type == ActiveService.class && environment.containsProperty("sync.lifecycle.require-store-within");
     }
 
     /** Takes the place and the name of Spring Boot's bean. */

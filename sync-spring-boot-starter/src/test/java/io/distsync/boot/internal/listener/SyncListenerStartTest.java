@@ -82,6 +82,23 @@ class SyncListenerStartTest extends AbstractSyncListenerTest {
                 });
     }
 
+    @Test
+    void methodThatFollowsAnOutageIsNotToldToImplementACallback(CapturedOutput output) {
+        CompletableFuture<Void> recovery = new CompletableFuture<>();
+        subscribingOn(subscription -> {
+                    var unused = recovery.thenRun(subscription);
+                })
+                .withPropertyValues("sync.timeout=1s", "sync.lifecycle.load-wait=0s")
+                .withBean(OnState.class)
+                .run(context -> {
+                    send(context, 1);
+                    recovery.complete(null);
+
+                    assertThat(received(context).next()).isEqualTo(1L);
+                    assertThat(output).contains("has missed the changes").doesNotContain("onReset");
+                });
+    }
+
     private ApplicationContextRunner subscribingOn(Executor executor) {
         return runner.withBean(SyncBackend.class, () -> new ForwardingSyncBackend(LocalSyncBackend.create()) {
             @Override

@@ -1,6 +1,5 @@
 package io.distsync.backend.redis.internal.connection;
 
-import java.nio.charset.StandardCharsets;
 import io.distsync.backend.redis.internal.script.GroupScript.Call;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.lettuce.core.StatefulRedisConnectionImpl;
@@ -14,6 +13,7 @@ import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandType;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -45,7 +45,8 @@ final class CountingCodec extends ByteArrayCodec {
     }
 
     /** Returns a script call whose reply also counts while a long string is arriving. */
-    AsyncCommand<byte[], byte[], List<Object>> script(CommandType type, Supplier<Call> source, Function<Kind, String> scripts) {
+    AsyncCommand<byte[], byte[], List<Object>> script(
+            CommandType type, Supplier<Call> source, Function<Kind, String> scripts) {
         Reply reply = new Reply(this);
         return new AsyncCommand<>(new Command<>(type, reply, new CommandArgs<>(this)) {
             @Override

@@ -40,7 +40,9 @@ final class Replicas {
 
     /** Returns whether the word of a majority could end a wait. */
     boolean areSilent() {
-        return settings.replicas() == null && !listed.isEmpty() && listed.stream().allMatch(Replica::isSilent);
+        return settings.replicas() == null
+                && !listed.isEmpty()
+                && listed.stream().allMatch(Replica::isSilent);
     }
 
     synchronized void onFoundDown() {

@@ -1,13 +1,13 @@
 package io.distsync.backend.redis.internal.connection;
 
-import io.lettuce.core.api.async.RedisAsyncCommands;
-import io.lettuce.core.api.StatefulRedisConnection;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Sharding;
 import io.distsync.error.RejectedException;
 import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.ArrayList;
@@ -126,8 +126,7 @@ public final class ServerCheck {
                 .thenApply(count -> "")
                 .exceptionally(failure -> {
                     if (Failures.isUnsupported(failure)) {
-                        throw new RejectedException(
-                                "it refuses WAIT: " + Failures.reason(failure) + WITHOUT_REPLICAS);
+                        throw new RejectedException("it refuses WAIT: " + Failures.reason(failure) + WITHOUT_REPLICAS);
                     }
                     return Failures.isPermissionDenied(failure) ? "WAIT" : "";
                 })

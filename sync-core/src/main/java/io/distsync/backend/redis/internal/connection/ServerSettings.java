@@ -1,9 +1,9 @@
 package io.distsync.backend.redis.internal.connection;
 
-import org.jspecify.annotations.Nullable;
 import io.distsync.internal.concurrent.Backoff;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection settings that all servers of a backend share.

@@ -1,18 +1,16 @@
 package io.distsync.backend.redis.internal.connection;
 
-import io.lettuce.core.protocol.CommandType;
-import io.lettuce.core.protocol.AsyncCommand;
 import io.distsync.backend.redis.internal.script.GroupScript.Call;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
 import io.distsync.backend.redis.internal.script.Scripts.Script;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;
-import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.protocol.AsyncCommand;
+import io.lettuce.core.protocol.CommandType;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,7 +108,8 @@ public record Session(
 
     /** Closes the connections, which fails all commands in flight. The result completes when they are closed. */
     CompletableFuture<Void> close() {
-        return CompletableFuture.allOf(closeQuietly(commandConnection), closeQuietly(channelConnection), replicas.close());
+        return CompletableFuture.allOf(
+                closeQuietly(commandConnection), closeQuietly(channelConnection), replicas.close());
     }
 
     public static CompletableFuture<Void> closeQuietly(StatefulConnection<?, ?> connection) {

@@ -18,7 +18,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates sessions. The handshake opens the connections, runs the {@link ServerCheck}, reads the incarnation of the
@@ -64,13 +63,15 @@ public final class SessionFactory {
                                 .thenCompose(passed -> requireSameServer(handshake(first, second), second)))
                 .thenCompose(Function.identity());
         var unused = pending.thenCompose(session -> session.replicas().onInfo(session.info())
-? connectForReplicas(session, opening) : CompletableFuture.completedFuture(session)).whenComplete((session, failure) -> {
-            if (session == null) {
-                opening.completeExceptionally(failure);
-            } else {
-                opening.complete(session);
-            }
-        });
+                        ? connectForReplicas(session, opening)
+                        : CompletableFuture.completedFuture(session))
+                .whenComplete((session, failure) -> {
+                    if (session == null) {
+                        opening.completeExceptionally(failure);
+                    } else {
+                        opening.complete(session);
+                    }
+                });
         return opening;
     }
 
@@ -161,7 +162,8 @@ public final class SessionFactory {
 
     private CompletionStage<Session> handshake(
             StatefulRedisConnection<byte[], byte[]> commands, StatefulRedisPubSubConnection<byte[], byte[]> channels) {
-        return readInfo(commands.async()).thenCompose(reported -> createSession(commands, channels, new Replicas(settings), reported));
+        return readInfo(commands.async())
+                .thenCompose(reported -> createSession(commands, channels, new Replicas(settings), reported));
     }
 
     private CompletionStage<Session> createSession(

@@ -1,7 +1,5 @@
 package io.distsync.backend.redis.internal.connection;
 
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import io.distsync.backend.redis.internal.RedisLogEvent;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.NotAppliedException;
@@ -14,7 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,5 @@
 package io.distsync.backend.redis.internal.sentinel;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.distsync.backend.redis.internal.connection.Connector;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.sentinel.SentinelReport.Address;
@@ -10,9 +8,11 @@ import io.lettuce.core.RedisURI;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.distsync.backend.redis.internal.sentinel;
 
-import io.distsync.backend.redis.internal.connection.Session;
 import io.distsync.backend.redis.internal.connection.Failures;
 import io.distsync.backend.redis.internal.connection.Server;
+import io.distsync.backend.redis.internal.connection.Session;
 import io.distsync.backend.redis.internal.connection.SessionManager;
 import io.distsync.backend.redis.internal.connection.Topology;
 import io.distsync.backend.redis.internal.sentinel.SentinelRule.Claim;

@@ -45,7 +45,8 @@ class SessionManagerTest extends RedisTestCase {
         Scripts scripts = new Scripts("", "watch:", false, 0, UnaryOperator.identity());
         Connector connector = new Connector(driver, RedisURI.create(server.uri()), check);
         SessionFactory factory = new SessionFactory(connector, scripts, settings);
-        sessions = new SessionManager(factory, settings, scheduler, TimeSource.system(), new NoOpListener(), NoServers::new);
+        sessions = new SessionManager(
+                factory, settings, scheduler, TimeSource.system(), new NoOpListener(), NoServers::new);
     }
 
     @AfterEach

@@ -95,7 +95,7 @@ export function confirm({ title, verb, isDestructive, content, submit, done }) {
   openDialog(title, () => h('form.stack', { onsubmit },
     h('p.hint', {}, deployment()),
     content,
-    field('Reason', text('reason', { autofocus: true })),
+    field('Reason', text('reason', { autofocus: true, pattern: '.*\\S.*', title: 'A reason needs more than spaces.' })),
     !session.user && field('Your name (optional)', text('actor', { required: false, value: actor })),
     h('div.outcome.stack', { role: 'alert' }, failure && [notice(...describeFailure(failure)), failure.remedy]),
     h('div.controls', {},

@@ -1,4 +1,4 @@
-package io.distsync.internal.write;
+package io.distsync.internal.call;
 
 import static io.distsync.testsupport.wait.Waits.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Schedulers;
 
-class BlockingWritesTest {
+class BlockingCallsTest {
 
     private final LocalSyncBackend store = LocalSyncBackend.create();
     private final SyncBackend connection = new SimulatedConnection(store, Duration.ZERO);
     private final SyncService service =
             SyncService.builder(connection).timeout(BOUND).build();
     private final SyncMap<String> map = service.map(Topic.of("blocking", String.class));
-    private final Logger logger = (Logger) LoggerFactory.getLogger(BlockingWrites.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(BlockingCalls.class);
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
     @BeforeEach
@@ -52,6 +52,14 @@ class BlockingWritesTest {
 
         assertThat(map.get("key")).isPresent();
         assertThat(messages()).singleElement().asString().contains("topic 'blocking'", "parallel-", "putAsync");
+    }
+
+    @Test
+    void blockingReadsOnAnEventLoopSucceedAndWarnOnce() {
+        onEventLoop(() -> map.asMap().get("key"));
+        onEventLoop(() -> service.fetchLatest(map.topic()));
+
+        assertThat(messages()).singleElement().asString().contains("A read of topic 'blocking'", "getAsync");
     }
 
     @Test
