@@ -43,7 +43,7 @@ class SyncPropertiesTest {
                         new SyncProperties.Metrics(100),
                         new SyncProperties.Observation(null),
                         new SyncProperties.Redis(
-                                0, Duration.ofMillis(500), Duration.ofSeconds(30), false, false, false),
+                                null, Duration.ofMillis(500), Duration.ofSeconds(30), false, false, false),
                         new SyncProperties.Kafka(
                                 true,
                                 6,

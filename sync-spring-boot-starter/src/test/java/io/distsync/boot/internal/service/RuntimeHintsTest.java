@@ -145,6 +145,9 @@ class RuntimeHintsTest {
                 .containsOnly(
                         // A field that the image lacks leaves its bean lazy.
                         "InjectionConfiguration java.lang.reflect.Field.getType",
+                        // An image without the resource shows its release as unknown.
+                        "NodeOverview org.springframework.core.io.ClassPathResource.<init>",
+                        "NodeOverview org.springframework.core.io.ClassPathResource.getContentAsString",
                         // A class that the image lacks costs only a warning, or is no sign of a mode.
                         "MissingModeCheck org.springframework.util.ClassUtils.isPresent",
                         "MissingModeCheck org.springframework.util.ClassUtils.resolveClassName",
