@@ -22,7 +22,7 @@ public final class RequiredStore {
     public static void await(SyncBackend store, Duration limit) {
         TimeSource time = TimeSource.system();
         long deadline = time.nanos() + limit.toNanos();
-        String reason = "";
+        String reason = ": the first attempt has not ended, which can take seconds in a starting JVM";
         while (deadline - time.nanos() > 0 && !Thread.currentThread().isInterrupted()) {
             try {
                 var unused = store.read("distsync-warm-up", Selection.keys(""))
