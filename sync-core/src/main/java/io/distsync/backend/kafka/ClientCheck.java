@@ -24,6 +24,7 @@ final class ClientCheck implements AutoCloseable {
     private final Scheduler scheduler;
     private final TimeSource time;
     private volatile @Nullable Long failingSinceNanos;
+    private volatile @Nullable Long silentSinceNanos;
     private volatile boolean responds;
     private volatile @Nullable String problem;
     private volatile boolean closed;
@@ -45,6 +46,12 @@ final class ClientCheck implements AutoCloseable {
         return responds;
     }
 
+    /** Returns whether the brokers that once responded to this client have been silent for this long. */
+    boolean isSilentFor(Duration duration) {
+        Long since = silentSinceNanos;
+        return since != null && time.nanos() - since >= duration.toNanos();
+    }
+
     /** Returns whether the client has a fault, even one that is too recent to report. */
     boolean isFailing() {
         return failingSinceNanos != null || problem != null;
@@ -59,6 +66,9 @@ final class ClientCheck implements AutoCloseable {
     void beat() {
         if (!closed) {
             reference.clusterOf(admin).whenComplete((cluster, failure) -> {
+                if (failure == null || responds) {
+                    silentSinceNanos = failure == null ? null : time.nanos();
+                }
                 responds = failure == null;
                 onResult(fault(cluster, failure));
                 scheduler.schedule(this::beat, reference.interval());

@@ -166,7 +166,11 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     private void watch(Components made, Outbox outbox) {
         BrokerHeartbeat heartbeat = made.heartbeat();
         futileAttempts = heartbeat.isReachable() ? 0 : futileAttempts;
-        if (heartbeat.isSilentFor(doubled(BrokerHeartbeat.PATIENCE)) && withdraw(made)) {
+        Duration patience = doubled(BrokerHeartbeat.PATIENCE);
+        boolean isLost = heartbeat.isReachable()
+                ? made.checks().stream().anyMatch(check -> check.isSilentFor(patience))
+                : heartbeat.isSilentFor(patience);
+        if (isLost && withdraw(made)) {
             futileAttempts++;
             made.close();
             retry(outbox);
@@ -180,11 +184,10 @@ final class KafkaBroadcaster implements Broadcaster, AutoCloseable {
     }
 
     private synchronized boolean withdraw(Components made) {
-        Instant since = made.heartbeat().unreachableSince();
-        if (closed || since == null) {
+        if (closed) {
             return false;
         }
-        unreachableSince = since;
+        unreachableSince = Objects.requireNonNullElse(made.heartbeat().unreachableSince(), time.instant());
         creationProblem = made.clientProblem();
         components = null;
         return true;

@@ -16,6 +16,7 @@ import io.distsync.backend.TimedPage;
 import io.distsync.backend.Turns;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.NotAppliedException;
+import io.distsync.error.OutcomeUnknownException;
 import io.distsync.error.ServiceClosedException;
 import io.distsync.internal.concurrent.LockedTopics;
 import io.distsync.internal.concurrent.TransactionWatch;
@@ -305,8 +306,13 @@ public final class TopicClient<T> {
                 text.append(" (").append(Text.of(length)).append(')');
             }
         }
-        if (failure != null) {
-            text.append(": ").append(Text.printable(String.valueOf(failure.getMessage())));
+        String problem = failure == null ? store.details().get("problem") : String.valueOf(failure.getMessage());
+        if (problem != null) {
+            text.append(
+                            !mayBeApplied && failure instanceof OutcomeUnknownException
+                                    ? "; an earlier call failed: "
+                                    : ": ")
+                    .append(Text.printable(problem));
         } else if (since == null && delayedByContention) {
             text.append(" because of contention: the call had to wait for other nodes or transactions that write"
                     + " the same entry. Look for long transactions, slow update functions, paused processes and slow"

@@ -74,7 +74,7 @@ abstract class FaultTestBase {
             throws Exception {
         try (FaultRun run = new FaultRun(store, backends, settings, nothingLeftBehind, seed)) {
             run.start();
-            awaitGroup();
+            awaitGroup(run);
             fault.inject(run, new Random(seed));
             finish(run, impact);
         } catch (AssertionError | RuntimeException e) {
@@ -83,7 +83,7 @@ abstract class FaultTestBase {
     }
 
     /** Waits until a node sends several commits in one request, if the suite observes that. */
-    void awaitGroup() {}
+    void awaitGroup(FaultRun run) {}
 
     /** Checks backend-specific guarantees after the workers have stopped. */
     void checkBackendGuarantees(FaultRun run, FaultImpact impact) {}
@@ -102,7 +102,7 @@ abstract class FaultTestBase {
             long turns = run.turns();
             run.awaitEachNode(30);
             run.awaitTurnAfter(turns);
-            awaitGroup();
+            awaitGroup(run);
         }
         log.info("{}: {}; {} turns", run.nodes(), GuaranteeChecker.check(run, impact), run.turns());
         checkBackendGuarantees(run, impact);

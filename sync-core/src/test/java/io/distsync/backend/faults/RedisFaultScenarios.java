@@ -97,7 +97,10 @@ abstract class RedisFaultScenarios extends StoreFaultScenarios {
     }
 
     @Override
-    void awaitGroup() {
+    void awaitGroup(FaultRun run) {
+        if (run.settings().replicas() > 0) {
+            return; // Commits that wait for a replica form no group.
+        }
         long sent = driver.groups();
         eventually("a node sends a group").until(() -> driver.groups() > sent);
     }

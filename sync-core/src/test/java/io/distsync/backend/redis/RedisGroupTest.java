@@ -293,7 +293,7 @@ class RedisGroupTest extends RedisTestCase {
     }
 
     @Test
-    void eachAppliedMemberWaitsForReplicas() {
+    void commitsThatWaitForReplicasFormNoGroup() {
         List<Commit> commits = prepare(3, 1);
         assertCommitted(backend.commit(commit("t0", List.of(), List.of(Mutation.delete("")))));
         backend = own(at(proxy.port()).waitForReplicas(1, Duration.ofMillis(1)).build());
@@ -306,7 +306,7 @@ class RedisGroupTest extends RedisTestCase {
                 .forEach(reply -> assertThatThrownBy(() -> answer(reply))
                         .isInstanceOf(OutcomeUnknownException.class)
                         .hasMessageContaining("0 of 1 replicas"));
-        assertThat(calls()).isEqualTo(1);
+        assertThat(calls()).isEqualTo(3);
     }
 
     @ParameterizedTest

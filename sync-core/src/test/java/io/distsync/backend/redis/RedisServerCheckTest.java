@@ -71,7 +71,7 @@ class RedisServerCheckTest extends RedisTestCase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"info", "eval", "evalsha", "subscribe", "unsubscribe", "psetex", "wait"})
+    @ValueSource(strings = {"info", "eval", "evalsha", "subscribe", "unsubscribe", "wait"})
     void missingPermissionIsNamedBeforeAnyWrite(String command) {
         grant(ALL + " -" + command);
         try (SyncBackend backend =

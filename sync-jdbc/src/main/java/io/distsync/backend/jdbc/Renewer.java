@@ -1,6 +1,7 @@
 package io.distsync.backend.jdbc;
 
 import io.distsync.backend.Lease;
+import io.distsync.backend.LeaseRule;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.jdbc.internal.JdbcSettings;
 import io.distsync.backend.jdbc.internal.connection.ConnectionPool;
@@ -30,10 +31,14 @@ record Renewer(JdbcSettings settings, Workers workers) {
             return CompletableFuture.completedFuture(List.of());
         }
         Database.Call<List<Lease>> call = (dialect, connection) -> renew(dialect, connection, leases);
+        // The application extends fixed periods, in any number and on entries that its transactions may have locked.
+        ConnectionPool.Kind kind = leases.stream().allMatch(lease -> new LeaseRule.Set(lease.id(), 1).isFixed())
+                ? ConnectionPool.Kind.BLOCKING
+                : ConnectionPool.Kind.URGENT;
         if (leases.size() > MAX_SHARING_LEASES) {
-            return workers.submit(ConnectionPool.Kind.URGENT, ACTION, Workers.Effect.WRITE, workers.deadline(), call);
+            return workers.submit(kind, ACTION, Workers.Effect.WRITE, workers.deadline(), call);
         }
-        return new SharedStatements(workers.pool(), ConnectionPool.Kind.URGENT)
+        return new SharedStatements(workers.pool(), kind)
                 .submit(
                         ACTION,
                         workers.deadline(),

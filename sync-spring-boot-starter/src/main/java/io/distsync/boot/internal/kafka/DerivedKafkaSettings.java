@@ -29,6 +29,11 @@ final class DerivedKafkaSettings {
     /** Finds the settings for brokers and credentials, including the key of Spring Boot's SSL bundle. */
     private static final Pattern CONNECTION = Pattern.compile("\\b(bootstrap|security|sasl|ssl)\\.");
 
+    private static final Pattern SSL = Pattern.compile("\\bssl\\.");
+
+    /** Finds the settings that replace all other SSL settings. */
+    private static final Pattern SSL_ENGINE = Pattern.compile("ssl\\.(engine\\.factory|SslBundle)");
+
     /** The address that Spring Boot gives a client without one. */
     private static final Set<String> DEFAULT_ADDRESS = Set.of("localhost:9092");
 
@@ -55,8 +60,10 @@ final class DerivedKafkaSettings {
             return admin;
         }
         Map<String, Object> settings = new HashMap<>(admin);
+        boolean hasSsl = admin.keySet().stream().anyMatch(SSL.asPredicate());
         producer.forEach((name, value) -> {
-            if (CONNECTION.matcher(name).find() || name.startsWith("config.providers")) {
+            if ((CONNECTION.matcher(name).find() || name.startsWith("config.providers"))
+                    && !(hasSsl && SSL_ENGINE.matcher(name).find())) {
                 settings.merge(name, value, (own, ofProducer) -> name.equals(address) ? ofProducer : own);
             }
         });

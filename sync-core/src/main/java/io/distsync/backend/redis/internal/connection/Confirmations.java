@@ -26,11 +26,18 @@ final class Confirmations {
     private static final int MAX_ROUNDS_IN_FLIGHT = 2;
 
     /**
-     * From Redis 7.2 on, WAIT covers only the writes of its own connection, and a repeated commit or a check writes nothing. The deletion lets
-     * a full server accept the marker.
+     * From Redis 7.2 on, WAIT covers only the writes of its own connection, and a repeated commit or a check writes nothing. The marker rewrites
+     * the head, because a migrating slot accepts no new key. The deletion, of a field that never exists, lets a full server accept it.
      */
-    private static final String MARK =
-            "redis.call('UNLINK', KEYS[1]) redis.call('PSETEX', KEYS[1], 60000, '') return 1";
+    private static final String MARK = """
+            local head = redis.pcall('HGET', KEYS[1], 'head')
+            redis.pcall('HDEL', KEYS[1], 'wait')
+            if type(head) == 'string' then
+              redis.call('HSET', KEYS[1], 'head', head)
+            else
+              redis.call('SET', KEYS[1] .. ':wait', '', 'PX', 60000)
+            end
+            return 1""";
 
     private record Round(
             String markerKey, List<AsyncCommand<byte[], byte[], ?>> commands, CompletableFuture<Long> count) {}
@@ -55,7 +62,7 @@ final class Confirmations {
     /**
      * Sends the commit with the next round, and returns the number of Redis replicas that have it.
      *
-     * @param key a key of the commit; its slot must belong to the server
+     * @param key the state key of the commit's topic; its slot must belong to the server
      */
     CompletionStage<Long> send(AsyncCommand<byte[], byte[], ?> commit, byte[] key) {
         Round round;
@@ -63,9 +70,7 @@ final class Confirmations {
             round = next != null
                     ? next
                     : new Round(
-                            new String(key, StandardCharsets.US_ASCII) + ":wait",
-                            new ArrayList<>(),
-                            new CompletableFuture<>());
+                            new String(key, StandardCharsets.US_ASCII), new ArrayList<>(), new CompletableFuture<>());
             round.commands().add(commit);
             if (inFlight == MAX_ROUNDS_IN_FLIGHT) {
                 next = round;

@@ -27,7 +27,6 @@ import java.util.stream.Collectors;
 public final class ServerCheck {
 
     private static final String NO_SCRIPT = "0".repeat(40);
-    private static final byte[] NOTHING = {};
     private static final String WITHOUT_REPLICAS = ". Writes wait for a Redis replica. To accept that a failover loses"
             + " acknowledged writes, set sync.redis.replicas=0, or call waitForReplicas(0, timeout) on the builder";
 
@@ -72,12 +71,8 @@ public final class ServerCheck {
     }
 
     /** Runs the check for the connection of {@link Confirmations}. */
-    @SuppressWarnings("deprecation") // Newer Lettuce prefers SET, but existing ACLs grant PSETEX.
     CompletionStage<Void> runForReplicas(StatefulRedisConnection<byte[], byte[]> connection) {
-        RedisAsyncCommands<byte[], byte[]> commands = connection.async();
-        // A time to live of 0 is invalid, so the command writes nothing.
-        CompletionStage<?> marker = commands.psetex(ascii(prefix + "kv:{a}:wait"), 0, NOTHING);
-        return requireNone(List.of(nameIfDenied(marker, "PSETEX"), missingForReplicas(commands)), WITHOUT_REPLICAS);
+        return requireNone(List.of(missingForReplicas(connection.async())), WITHOUT_REPLICAS);
     }
 
     private CompletionStage<Void> requireNone(List<CompletableFuture<String>> checks, String alternative) {

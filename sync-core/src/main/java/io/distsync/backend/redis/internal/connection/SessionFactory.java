@@ -125,7 +125,7 @@ public final class SessionFactory {
     private CompletionStage<Session> requireSameServer(
             CompletionStage<Session> pending, StatefulRedisConnection<byte[], byte[]> other) {
         return pending.thenCombine(readInfo(other.async()), (session, identity) -> {
-            if (!identity.incarnation().equals(session.info().incarnation())) {
+            if (!identity.mayBeSameProcess(session.info())) {
                 throw new BackendUnavailableException("the connections lead to different servers");
             }
             return session;
