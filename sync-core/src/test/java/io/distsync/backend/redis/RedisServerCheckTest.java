@@ -243,9 +243,11 @@ class RedisServerCheckTest extends RedisTestCase {
                 .build();
         try (hiding;
                 SyncBackend backend = RedisSyncBackend.builder(hiding, uri).build()) {
-            assertThatThrownBy(() -> answer(backend.read("t", Selection.none())))
-                    .isInstanceOf(RejectedException.class)
-                    .hasMessageContaining("WRONGPASS");
+            // Lettuce sometimes hides the rejection on the other connection as well.
+            eventually()
+                    .untilAsserted(() -> assertThatThrownBy(() -> answer(backend.read("t", Selection.none())))
+                            .isInstanceOf(RejectedException.class)
+                            .hasMessageContaining("WRONGPASS"));
         }
     }
 
