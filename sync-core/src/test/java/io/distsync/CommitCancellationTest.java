@@ -62,6 +62,18 @@ class CommitCancellationTest extends ScriptedStoreTestBase {
         assertThat(node.optimisticUpdate(topic, state -> state).version()).isEqualTo(before);
     }
 
+    @Test
+    @DisplayName("S58: expire fails as not applied if the store is unavailable until the deadline")
+    void expireDuringAnOutage() {
+        SyncService node = ScheduledService.onTimerOf(nodes.open(builder -> builder.timeout(SHORT_TIMEOUT)));
+        SyncMap<Counter> map = node.map(nodes.counters());
+        map.put("key", Counter.of(1), LeaseOptions.ttl(Duration.ofHours(1)));
+        connection().cut();
+
+        assertThat(failureOf(() -> map.expireAsync("key", Duration.ofHours(1))))
+                .isInstanceOf(NotAppliedException.class);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @DisplayName("API: a timeout names the topic, the store, the start of the outage and the cause")

@@ -41,7 +41,7 @@ final class LeaseRenewals {
 
     private CompletionStage<List<Lease>> renewInSlot(List<Lease> leases) {
         String topic = leases.get(0).topic();
-        return router.sendIdempotent(
+        return router.sendRenewal(
                 topic,
                 server -> server.run(Kind.RENEW, names.renewKeys(leases), ScriptArguments.renew(leases))
                         .thenApply(reply -> Replies.notRenewed(topic, leases, reply))
@@ -51,8 +51,8 @@ final class LeaseRenewals {
     private CompletionStage<List<Lease>> renewInTopic(List<Lease> leases) {
         String topic = leases.get(0).topic();
         byte[][] arguments = ScriptArguments.keepAlive(topic, leases);
-        return router.runIdempotent(
-                Kind.KEEPALIVE, topic, arguments, reply -> Replies.notRenewed(topic, leases, reply));
+        return router.sendRenewal(
+                topic, server -> server.run(Kind.KEEPALIVE, names.keys(topic), arguments).thenApply(reply -> Replies.notRenewed(topic, leases, reply)));
     }
 
     private static <K> CompletionStage<List<Lease>> renewGroups(

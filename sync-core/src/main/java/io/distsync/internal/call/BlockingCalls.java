@@ -27,7 +27,7 @@ public final class BlockingCalls {
         }
     }
 
-    /** @param spanName the kind of the write */
+    /** Checks a blocking write, whose kind the name of its span gives. */
     public static void checkWrite(TopicClient<?> client, String spanName) {
         if (isFirst(client, LogEvent.WRITE_BLOCKS_EVENT_LOOP)) {
             LogEvent.WRITE_BLOCKS_EVENT_LOOP

@@ -121,14 +121,14 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
         if (isDone()) {
             return;
         }
-        var unused = hasEffect && markSent();
+        boolean isOnlyAttempt = hasEffect && markSent();
         attempts++;
         try {
             request.get().whenComplete((reply, failure) -> {
                 if (failure == null) {
                     onReply(reply);
                 } else {
-                    onFailure(Futures.unwrap(failure));
+                    onFailure(Futures.unwrap(failure), isOnlyAttempt);
                 }
             });
         } catch (RuntimeException e) {
@@ -145,7 +145,11 @@ public final class ReadOperation<A, R> extends Operation<R> implements RequestWi
         }
     }
 
-    private void onFailure(Throwable failure) {
+    /** @param isOnlyAttempt whether the call has an effect, which no earlier attempt can have had */
+    private void onFailure(Throwable failure, boolean isOnlyAttempt) {
+        if (isOnlyAttempt && failure instanceof BackendUnavailableException && !markUnsent()) {
+            expire();
+        }
         if (failure instanceof BackendUnavailableException || failure instanceof OutcomeUnknownException) {
             client().recordFailure(failure);
             client().retryAfter(BACKOFF.delay(attempts), this::abort, this::enter);

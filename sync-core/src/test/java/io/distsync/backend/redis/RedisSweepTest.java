@@ -1,5 +1,8 @@
 package io.distsync.backend.redis;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.testsupport.net.FaultProxy;
 import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +59,20 @@ class RedisSweepTest extends RedisTestCase {
                 .rewriteScripts(script -> RedisFixture.onTestClock(
                         scripts.apply(sweep.equals(NEVER) ? RedisFixture.withoutSweeps(script) : script)))
                 .build();
+    }
+
+    @Test
+    @DisplayName("S58: a renewal without a reply has an unknown outcome")
+    void renewalWithoutAReply() {
+        try (FaultProxy proxy = FaultProxy.to(server.port());
+                SyncBackend backend = RedisSyncBackend.builder(driver, RedisURI.create("127.0.0.1", proxy.port()))
+                        .build()) {
+            List<Lease> leases = List.of(new Lease("t", "key", "renewed-lease"));
+            answer(backend.keepAlive(leases));
+            proxy.loseRepliesTo("renewed-lease", 1);
+
+            assertThatThrownBy(() -> answer(backend.keepAlive(leases))).isInstanceOf(OutcomeUnknownException.class);
+        }
     }
 
     @ParameterizedTest(name = "general scripts only: {0}")
