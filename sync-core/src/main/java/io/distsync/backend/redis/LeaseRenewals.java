@@ -52,7 +52,9 @@ final class LeaseRenewals {
         String topic = leases.get(0).topic();
         byte[][] arguments = ScriptArguments.keepAlive(topic, leases);
         return router.sendRenewal(
-                topic, server -> server.run(Kind.KEEPALIVE, names.keys(topic), arguments).thenApply(reply -> Replies.notRenewed(topic, leases, reply)));
+                topic,
+                server -> server.run(Kind.KEEPALIVE, names.keys(topic), arguments)
+                        .thenApply(reply -> Replies.notRenewed(topic, leases, reply)));
     }
 
     private static <K> CompletionStage<List<Lease>> renewGroups(

@@ -1,11 +1,9 @@
 package io.distsync.backend.redis;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.distsync.error.OutcomeUnknownException;
-import io.distsync.testsupport.net.FaultProxy;
 import static io.distsync.backend.Answers.answer;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.backend.Change;
 import io.distsync.backend.Check;
@@ -21,6 +19,8 @@ import io.distsync.backend.SyncBackend;
 import io.distsync.backend.TopicOptions;
 import io.distsync.backend.redis.internal.script.Scripts;
 import io.distsync.backend.redis.internal.script.Scripts.Kind;
+import io.distsync.error.OutcomeUnknownException;
+import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
