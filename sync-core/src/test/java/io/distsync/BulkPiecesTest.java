@@ -1,8 +1,8 @@
 package io.distsync;
 
+import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.distsync.ScriptedBackend.Fault;
 import io.distsync.ScriptedBackend.Held;
@@ -39,7 +39,7 @@ class BulkPiecesTest extends ScriptedStoreTestBase {
 
         CompletableFuture<Void> call = CompletableFuture.runAsync(() -> map.putAll(rows(5 * PIECE, 1)));
 
-        await().until(() -> map.asMap().size() == 3 * PIECE);
+        eventually().until(() -> map.asMap().size() == 3 * PIECE);
         assertThat(requests()).hasSize(4);
         second.release();
         call.join();
@@ -56,10 +56,10 @@ class BulkPiecesTest extends ScriptedStoreTestBase {
         caller.start();
 
         second.awaitArrival();
-        await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+        eventually().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
         assertThat(requests()).hasSize(3);
         second.release();
-        await().until(() -> !caller.isAlive());
+        eventually().until(() -> !caller.isAlive());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.distsync;
 
 import static io.distsync.Nodes.join;
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -94,6 +95,7 @@ abstract class EntryConformance {
     }
 
     @Test
+    @Needs(ADMIN)
     @DisplayName("S58: expire sets another duration, keeps the latest value, and creates no entry")
     void expireSetsAnotherDuration() {
         SyncMap<Counter> map = nodes().open().map(nodes().counters());

@@ -7,12 +7,14 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 
 /** Finds out whether a broker may be running, without the log lines that a Kafka client writes for each attempt. */
 final class BrokerProbe {
 
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:.*://)?(.+):(\\d{1,5})");
     private static final int CONNECT_MILLIS = 1_000;
     private static final int SILENCE_MILLIS = 100;
 
@@ -20,13 +22,14 @@ final class BrokerProbe {
 
     /** Blocks for about a second for each address. Only a Kafka client can judge an entry that is no host and port. */
     static boolean mayRespond(String bootstrapServer) {
-        String host = Utils.getHost(bootstrapServer);
-        Integer port = Utils.getPort(bootstrapServer);
+        Matcher server = HOST_AND_PORT.matcher(bootstrapServer);
+        if (!server.matches()) {
+            return true;
+        }
+        int port = Integer.parseInt(server.group(2));
         try {
-            return host == null
-                    || port == null
-                    || Stream.of(InetAddress.getAllByName(host))
-                            .anyMatch(address -> keepsConnection(new InetSocketAddress(address, port)));
+            return Stream.of(InetAddress.getAllByName(server.group(1)))
+                    .anyMatch(address -> keepsConnection(new InetSocketAddress(address, port)));
         } catch (UnknownHostException e) {
             return false;
         }

@@ -61,7 +61,11 @@ class RedisResourceLeakTest {
     @DisplayName("a backend closed while it connects leaves no connection")
     void closedWhileConnecting(int replicas) {
         try (FaultProxy proxy = FaultProxy.to(server.port())) {
-            proxy.hold();
+            if (replicas == 0) {
+                proxy.hold();
+            } else {
+                proxy.holdRepliesTo("WAIT"); // The third connection opens after the handshake of the others.
+            }
             SyncBackend backend = backend(proxy, replicas);
             eventually().until(() -> proxy.connections() == 2 + replicas);
             backend.close();
