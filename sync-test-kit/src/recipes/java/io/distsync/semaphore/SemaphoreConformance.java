@@ -1,5 +1,6 @@
 package io.distsync.semaphore;
 
+import static io.distsync.testsupport.prerequisite.Prerequisite.ADMIN;
 import static io.distsync.testsupport.prerequisite.Prerequisite.CONNECTION;
 import static io.distsync.testsupport.prerequisite.Prerequisite.FEED_DELAY;
 import static io.distsync.testsupport.prerequisite.Prerequisite.STORE_TIME;
@@ -552,6 +553,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     }
 
     @Test
+    @Needs(ADMIN)
     @DisplayName("P10: an unused semaphore expires, unless a node of any release has resized it")
     void onlyAResizedSemaphoreStays() {
         Node resizer = new Node(nodes);
