@@ -6,7 +6,6 @@ import io.distsync.DistributedSync;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.local.LocalSyncBackend;
-import io.distsync.docs.UpdateExamplesTest.AppState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -39,14 +38,15 @@ class TestingExamplesTest {
 
     @Test
     void twoNodesSeeTheSameState() {
+        Topic<Long> topic = Topic.of("visits", Long.class).withInitial(() -> 0L);
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 SyncService one = SyncService.using(store);
                 SyncService other = SyncService.using(store);
-                DistributedSync<AppState> writer = one.sync(AppState.class);
-                DistributedSync<AppState> reader = other.sync(AppState.class)) {
-            writer.update(state -> state.plus(1));
+                DistributedSync<Long> writer = one.sync(topic);
+                DistributedSync<Long> reader = other.sync(topic)) {
+            writer.update(count -> count + 1);
 
-            assertThat(reader.get().counter()).isEqualTo(1);
+            assertThat(reader.get()).isEqualTo(1L);
         }
     }
 }

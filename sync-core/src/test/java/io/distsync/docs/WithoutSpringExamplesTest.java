@@ -3,31 +3,29 @@ package io.distsync.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.codec.JacksonCodec;
-import io.distsync.docs.UpdateExamplesTest.AppState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Runs the examples under "Without Spring" in docs/start/spring-boot.md. */
+/** Creates the service by hand, as "Without the starter" in docs/start/spring-boot.md describes. */
 class WithoutSpringExamplesTest {
 
-    private long counter;
-
     @Test
-    void withoutSpring() {
+    void localServiceNeedsNoBackend() {
+        Topic<Long> topic = Topic.of("visits", Long.class).withInitial(() -> 0L);
         try (SyncService service = SyncService.local()) {
-            Versioned<AppState> counted = service.optimisticUpdate(AppState.class, state -> state.plus(1));
-            counter = counted.value().counter();
-        }
+            Versioned<Long> counted = service.optimisticUpdate(topic, count -> count + 1);
 
-        assertThat(counter).isEqualTo(1);
+            assertThat(counted.value()).isEqualTo(1L);
+        }
     }
 
     @Test
-    void settings() {
+    void builderAcceptsSettings() {
         JsonMapper mapper = JsonMapper.builder().build();
 
         LocalSyncBackend backend =

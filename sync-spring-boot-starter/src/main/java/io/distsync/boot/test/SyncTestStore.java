@@ -19,7 +19,8 @@ import org.springframework.test.context.event.BeforeTestMethodEvent;
  * from one test to the next unless the store is cleared.
  *
  * <p>The store is cleared before each test method and its {@code @BeforeEach} methods. To clear it at another time,
- * inject this bean and call {@link #reset()}.
+ * inject this bean and call {@link #reset()}. The calls that listeners make during the automatic reset do not count as
+ * interactions with a mock bean that the test has not used yet.
  */
 public final class SyncTestStore implements ApplicationListener<BeforeTestMethodEvent> {
 
@@ -48,6 +49,8 @@ public final class SyncTestStore implements ApplicationListener<BeforeTestMethod
      * Deletes all states, entries, fences, locks, permits, counters, cached values, configuration, jobs and events, but keeps
      * elections, registrations, shards and other topics with {@link Trait#KEPT_ON_RESET}. Waits until the listeners have received the
      * removals, and also deletes what they write in response. After this method returns, listener methods receive no earlier change.
+     *
+     * <p>Projections become empty. A {@code LeasedCounter} keeps the amount that this node has added.
      */
     public void reset() {
         SyncListenerRegistry registry = listeners.getIfAvailable();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** The leadership examples in docs/start/spring-boot.md and docs/recipes/elections.md. */
+/** The leadership examples in docs/recipes/elections.md. */
 class Imports {
 
     private final List<Object> done = new CopyOnWriteArrayList<>();
