@@ -33,7 +33,7 @@ class BudgetTest extends ScriptedStoreTestBase {
 
     @Test
     @DisplayName(
-            "S50: the keys beside a slow function continue once the functions of another map have freed the memory")
+            "S69: the keys beside a slow function continue once the functions of another map have freed the memory")
     void otherKeysContinueWhenMemoryIsFree() {
         SyncService node = nodes.open();
         SyncMap<Counter> filling = node.map(nodes.counters());
@@ -53,7 +53,7 @@ class BudgetTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName("S42: each kind of asynchronous call counts against the budget, with its arguments")
+    @DisplayName("S66: each kind of asynchronous call counts against the budget, with its arguments")
     void eachKindOfCallCounts() {
         String key = "k".repeat(1_000);
         List<Function<SyncMap<Counter>, CompletableFuture<?>>> kinds = List.of(
@@ -86,7 +86,7 @@ class BudgetTest extends ScriptedStoreTestBase {
 
     @Test
     @DisplayName(
-            "S42: a blocking call with a large value passes a burst of asynchronous calls that has filled the budget")
+            "S66: a blocking call with a large value passes a burst of asynchronous calls that has filled the budget")
     void blockingCallHasHeadroom() {
         SyncService node = nodes.open(builder -> builder.shutdownGrace(Duration.ZERO));
         SyncMap<Counter> map = node.map(nodes.counters());
@@ -105,7 +105,7 @@ class BudgetTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName("S52: removals succeed while a full store refuses the puts of the same node")
+    @DisplayName("S71: removals succeed while a full store refuses the puts of the same node")
     void removalsPassRefusedPuts() {
         SyncService node = nodes.open(builder -> builder.shutdownGrace(Duration.ZERO));
         SyncMap<Counter> map = node.map(nodes.counters());

@@ -312,7 +312,7 @@ class BusyMapTest {
     }
 
     @Test
-    @DisplayName("F32: entry handles load no other entry, and read a gap in the feed once")
+    @DisplayName("F78, F32: entry handles load no other entry, and read a gap in the feed once")
     void entryHandlesReadAGapOnce() {
         List<DistributedSync<String>> handles =
                 IntStream.range(0, 200).mapToObj(i -> map.sync("key" + i)).toList();

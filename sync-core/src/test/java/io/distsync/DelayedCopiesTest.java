@@ -37,8 +37,7 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName(
-            "S52: the neighbour of a commit whose check may pass later is unknown too, because the copy can still apply both")
+    @DisplayName("S70: the neighbour of a commit whose check may pass later is unknown too, as the copy can apply both")
     void repetitionConflictsForNow() {
         nodes.rival(topic, "claim", 1L);
         var claim = map.commitAsync(commit -> commit.expectAbsent("claim").put("claim", 2L));
@@ -54,7 +53,7 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName("S52: a check that can never pass again gives each caller a definite outcome")
+    @DisplayName("S70: a check that can never pass again gives each caller a definite outcome")
     void repetitionConflictsForGood() {
         Version old = nodes.rival(topic, "key", 1L);
         nodes.rival(topic, "key", 2L);
@@ -70,7 +69,7 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName("S52: a rejected repetition leaves the outcomes unknown, and nothing is applied twice")
+    @DisplayName("S70: a rejected repetition leaves the outcomes unknown, and nothing is applied twice")
     void repetitionIsRejected() {
         nodes.rival(topic, "full", Long.MAX_VALUE);
         var overflow = map.commitAsync(commit -> commit.add("full", 1));
@@ -87,7 +86,7 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
 
     @Test
     @DisplayName(
-            "S52: a neighbour whose repetition changes nothing is unknown, because the copy can still delete its entry")
+            "S70: a neighbour whose repetition changes nothing is unknown, because the copy can still delete its entry")
     void repetitionChangesNothing() {
         nodes.rival(topic, "claim", 1L);
         var unused = map.commitAsync(commit -> commit.expectAbsent("claim").put("claim", 2L));
@@ -103,7 +102,7 @@ class DelayedCopiesTest extends ScriptedStoreTestBase {
     }
 
     @Test
-    @DisplayName("S52: the same holds for the removal of an absent entry")
+    @DisplayName("S70: the same holds for the removal of an absent entry")
     void repeatedRemovalChangesNothing() {
         var removal = map.removeAsync("later");
 

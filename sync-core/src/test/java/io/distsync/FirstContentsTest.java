@@ -21,7 +21,7 @@ class FirstContentsTest {
     private static final int ENTRIES = 5_000;
 
     @Test
-    @DisplayName("F31: the first call of onChange shows one whole moment of a busy map")
+    @DisplayName("F77: the first call of onChange shows one whole moment of a busy map")
     void firstCallIsComplete() {
         try (LocalSyncBackend store = LocalSyncBackend.create();
                 RemoteBackend backend = new RemoteBackend(store);

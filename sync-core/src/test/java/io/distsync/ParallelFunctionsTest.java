@@ -69,7 +69,7 @@ class ParallelFunctionsTest extends ScriptedStoreTestBase {
 
     @ParameterizedTest(name = "entries exist: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("S50: the functions of large values wait for memory, and all succeed")
+    @DisplayName("S69: the functions of large values wait for memory, and all succeed")
     void largeValuesWaitForMemory(boolean exist) {
         int callers = 20;
         Counter large = new Counter(0, "x".repeat(10_000));
@@ -140,7 +140,7 @@ class ParallelFunctionsTest extends ScriptedStoreTestBase {
 
     @ParameterizedTest(name = "key ''{0}''")
     @ValueSource(strings = {"", "key"})
-    @DisplayName("S42: local mode keeps committing while more functions wait for one key than fit into the timeout")
+    @DisplayName("S65: local mode keeps committing while more functions wait for one key than fit into the timeout")
     void backlogOfFunctionsKeepsItsRate(String key) {
         int callers = 150;
         int succeeding = 400;

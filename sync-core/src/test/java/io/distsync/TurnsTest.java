@@ -187,7 +187,7 @@ class TurnsTest {
     }
 
     @Test
-    @DisplayName("S5: a function that runs in a turn does not wait for the turn of another topic")
+    @DisplayName("S64, S5: a function that runs in a turn does not wait for the turn of another topic")
     void nestedUpdateTakesNoTurn() {
         SyncService node = open();
         Topic<Counter> outer = TOPIC.withName("outer");
@@ -204,7 +204,7 @@ class TurnsTest {
     }
 
     @Test
-    @DisplayName("S38: a commit in a turn does not wait for a slow function behind it")
+    @DisplayName("S63: a commit in a turn does not wait for a slow function behind it")
     void slowFollowerDoesNotHoldTheTurn() {
         SyncMap<Counter> map = open().map(TOPIC);
         join(turns.request(RIVAL));
@@ -245,7 +245,7 @@ class TurnsTest {
     }
 
     @Test
-    @DisplayName("S38: nodes in a loop use a turn for several commits, and free it when they stop")
+    @DisplayName("S63: nodes in a loop use a turn for several commits, and free it when they stop")
     void loopsKeepTheirTurn() {
         List<SyncService> nodes = Stream.generate(() -> open(builder -> builder.time(time)))
                 .limit(4)

@@ -56,7 +56,7 @@ class ViewFailuresTest {
 
     @ParameterizedTest
     @MethodSource("failures")
-    @DisplayName("F59: any exception of a codec makes only its entry undecodable")
+    @DisplayName("F82: any exception of a codec makes only its entry undecodable")
     void codecFailsForOneEntry(Runnable failure) {
         backend.write(TOPIC, List.of("a", "c"), "good");
         backend.write(TOPIC, List.of("b"), "bad");
@@ -125,7 +125,7 @@ class ViewFailuresTest {
     }
 
     @Test
-    @DisplayName("F59: a view that could not apply a change is not current until it has loaded again")
+    @DisplayName("F82: a view that could not apply a change is not current until it has loaded again")
     void viewThatMissedAChangeIsStale() {
         Topic<String> topic = TOPIC.withRetention(Retention.changes(256));
         ChangeListener[] view = new ChangeListener[1];

@@ -110,7 +110,7 @@ class ViewMemoryTest {
     }
 
     @Test
-    @DisplayName("F32: a listener with a prefix loads and holds only its prefix")
+    @DisplayName("F78: a listener with a prefix loads and holds only its prefix")
     void listenerLoadsAndHoldsOnlyItsPrefix() {
         budget.setViewLimit(1_000_000);
         fill(TEXTS, "asia/", 1_000, text(2_000));

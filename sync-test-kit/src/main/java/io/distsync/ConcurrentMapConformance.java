@@ -118,7 +118,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: an iteration removes no value that it has not seen, and tolerates new entries")
+    @DisplayName("S67: an iteration removes no value that it has not seen, and tolerates new entries")
     void iterationBesideAnotherNode() {
         SyncMap<String> stored = open(String.class);
         ConcurrentMap<String, String> map = stored.asMap();
@@ -151,7 +151,7 @@ abstract class ConcurrentMapConformance {
 
     @Test
     @DisplayName(
-            "S45: an iteration shows its thread's write to a later key, so it removes no value that it has not shown")
+            "S67: an iteration shows its thread's write to a later key, so it removes no value that it has not shown")
     void iterationShowsItsOwnWrites() {
         ConcurrentMap<String, Integer> map = open(Integer.class).asMap();
         map.putAll(Map.of("a", 5, "b", 0, "c", 0));
@@ -169,7 +169,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: an iteration omits the entries that its thread creates, and no other")
+    @DisplayName("S67: an iteration omits the entries that its thread creates, and no other")
     void iterationOmitsItsOwnCopies() {
         ConcurrentMap<String, String> map = open(String.class).asMap();
         Map<String, String> table = table(1_000, "old");
@@ -190,7 +190,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: the filter of a removal may write to its map while another node changes the entry")
+    @DisplayName("S67: the filter of a removal may write to its map while another node changes the entry")
     void filterThatWrites() {
         SyncMap<String> stored = open(String.class);
         ConcurrentMap<String, String> map = stored.asMap();
@@ -208,7 +208,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: a removal takes a turn for an entry that other nodes keep changing")
+    @DisplayName("S67: a removal takes a turn for an entry that other nodes keep changing")
     void removalOfAContendedEntry() {
         SyncMap<Integer> stored = open(Integer.class);
         stored.put("a", 0);
@@ -224,7 +224,7 @@ abstract class ConcurrentMapConformance {
 
     @ParameterizedTest
     @ValueSource(strings = {"removeIf", "removeAll", "retainAll"})
-    @DisplayName("S45: after a conflict, the filter of a removal sees the new value")
+    @DisplayName("S67: after a conflict, the filter of a removal sees the new value")
     void filterSeesTheNewValue(String method) {
         SyncMap<String> stored = open(String.class);
         stored.putAll(Map.of("a", "bob 1", "b", "ann 1", "c", "ann 1"));
@@ -257,7 +257,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: an iterator removes what its own thread has written since the page was read, and nothing else")
+    @DisplayName("S67: an iterator removes what its own thread has written since the page was read, and nothing else")
     void iteratorRemovesItsOwnWrites() {
         SyncMap<String> stored = open(String.class);
         ConcurrentMap<String, String> map = stored.asMap();
@@ -285,7 +285,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: setValue revives no entry, and keeps a time to live")
+    @DisplayName("S67: setValue revives no entry, and keeps a time to live")
     void setValueReplaces() {
         SyncMap<String> stored = open(String.class);
         stored.put("expiring", "old", LeaseOptions.ttl(TTL));
@@ -305,7 +305,7 @@ abstract class ConcurrentMapConformance {
 
     @ParameterizedTest
     @ValueSource(strings = {"asMap", "SyncMap", "commit", "clear", "removeAll", "another key", "computeIfPresent"})
-    @DisplayName("S45: a load that overlaps a removal on its node stores nothing, and does not delay the removal")
+    @DisplayName("S68: a load that overlaps a removal on its node stores nothing, and does not delay the removal")
     void removalVoidsALoad(String removal) {
         SyncMap<String> stored = open(String.class);
         ConcurrentMap<String, String> map = stored.asMap();
@@ -378,7 +378,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S45: a loader runs once, delays no other key, and yields to the value of another node")
+    @DisplayName("S68: a loader runs once, delays no other key, and yields to the value of another node")
     void slowLoader() {
         SyncMap<String> stored = open(String.class);
         ConcurrentMap<String, String> map = stored.asMap();
@@ -568,7 +568,7 @@ abstract class ConcurrentMapConformance {
     }
 
     @Test
-    @DisplayName("S4: an update creates an entry that equals the initial value, unless it returns its argument")
+    @DisplayName("S59: an update creates an entry that equals the initial value, unless it returns its argument")
     void updateCreatesAnEntry() {
         record Seat(String state) {}
         SyncMap<Seat> seats =

@@ -90,7 +90,7 @@ abstract class ExactValueConformance {
 
     @Test
     @DisplayName(
-            "S35: handles, replicas and asMap() return unmodifiable collections with their order, nulls and sorting")
+            "S61: handles, replicas and asMap() return unmodifiable collections with their order, nulls and sorting")
     void viewsAreReadOnly() {
         SyncMap<Team> map = nodes().open().map(topic(Team.class).withInitial(ExactValueConformance::team));
         map.put("key", team());
@@ -119,7 +119,7 @@ abstract class ExactValueConformance {
 
     @Test
     @DisplayName(
-            "S35: a read-only value can be written, and functions and reads from the store can change their copies")
+            "S61: a read-only value can be written, and functions and reads from the store can change their copies")
     void readOnlyValueCanBeWritten() {
         SyncMap<Team> map = nodes().open().map(topic(Team.class));
         map.put("key", team());
@@ -139,7 +139,7 @@ abstract class ExactValueConformance {
     }
 
     @Test
-    @DisplayName("S35: a value with an array is copied for each read, and still refuses a change of its list")
+    @DisplayName("S61: a value with an array is copied for each read, and still refuses a change of its list")
     void arrayIsCopiedForEachRead() {
         SyncService node = nodes().open();
         Topic<Photo> topic = topic(Photo.class);
@@ -153,7 +153,7 @@ abstract class ExactValueConformance {
     }
 
     @Test
-    @DisplayName("S35: a value that declares a class of collections keeps that class, and is copied for each read")
+    @DisplayName("S61: a value that declares a class of collections keeps that class, and is copied for each read")
     void declaredClassStays() {
         SyncMap<List<ArrayList<String>>> map = map(new TypeReference<>() {});
         map.put("key", List.of(new ArrayList<>()));
@@ -165,7 +165,7 @@ abstract class ExactValueConformance {
     }
 
     @Test
-    @DisplayName("S35: the result of computeIfAbsent or compute cannot be filled")
+    @DisplayName("S61: the result of computeIfAbsent or compute cannot be filled")
     void resultsAreReadOnly() {
         ConcurrentMap<String, List<String>> lists =
                 map(new TypeReference<List<String>>() {}).asMap();
@@ -186,7 +186,7 @@ abstract class ExactValueConformance {
     record Box<T>(T content) {}
 
     @Test
-    @DisplayName("S35: asMap() refuses a type that cannot be read-only, and asMapOfCopies() accepts it")
+    @DisplayName("S62: asMap() refuses a type that cannot be read-only, and asMapOfCopies() accepts it")
     void mutableTypeIsRefusedAtOnce() {
         for (SyncMap<?> map : List.of(
                 map(new TypeReference<Account>() {}),
@@ -218,7 +218,7 @@ abstract class ExactValueConformance {
     }
 
     @Test
-    @DisplayName("S35: asMap() refuses to write a value that cannot be read-only")
+    @DisplayName("S62: asMap() refuses to write a value that cannot be read-only")
     void mutableValueIsNotWritten() {
         SyncMap<Order> stored = map(new TypeReference<>() {});
         ConcurrentMap<String, Order> orders = stored.asMap();
@@ -241,7 +241,7 @@ abstract class ExactValueConformance {
     }
 
     @Test
-    @DisplayName("S35, S53: asMap() refuses to read a value that cannot be read-only, unless the call has written")
+    @DisplayName("S62, S53: asMap() refuses to read a value that cannot be read-only, unless the call has written")
     void mutableValueIsNotRead() {
         SyncMap<Order> stored = map(new TypeReference<>() {});
         ConcurrentMap<String, Order> orders = stored.asMap();
@@ -278,7 +278,7 @@ abstract class ExactValueConformance {
     }
 
     @Test
-    @DisplayName("S35: asMap() judges a written value by the copy that its readers would receive")
+    @DisplayName("S62: asMap() judges a written value by the copy that its readers would receive")
     void writeIsJudgedByItsCopy() {
         ConcurrentMap<String, Sealed> map = map(new TypeReference<Sealed>() {}).asMap();
 

@@ -337,7 +337,7 @@ public abstract class FirstReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("F28: a read that cannot wait for the first load fails as transient, and succeeds after the load")
+    @DisplayName("F73: a read that cannot wait for the first load fails as transient, and succeeds after the load")
     void readThatCannotWait() {
         Topic<String> topic = Topic.of(name, String.class).withInitial(() -> "free");
         writer.map(topic).putAll(Map.of("", "blocked", "token", "revoked"));

@@ -180,7 +180,7 @@ public abstract class HolderReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L22: the holder of a permit reads an earlier write")
+    @DisplayName("L28: the holder of a permit reads an earlier write")
     void permit() {
         assertReadsEarlierWrite((node, read) ->
                 closing(SyncSemaphores.using(node)).semaphore(name, 2).runWithPermit(BOUND, permit -> read.run()));
@@ -188,7 +188,7 @@ public abstract class HolderReadConformance extends RecipeConformance {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("L22: the callback of an asynchronous acquisition reads an earlier write")
+    @DisplayName("L28: the callback of an asynchronous acquisition reads an earlier write")
     void callback(boolean isAddedLate) {
         assertReadsEarlierWrite((node, read) -> {
             SyncLocks locks = closing(SyncLocks.using(node));
@@ -207,7 +207,7 @@ public abstract class HolderReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L22: the run of a job reads an earlier write")
+    @DisplayName("L28: the run of a job reads an earlier write")
     void job() {
         assertReadsEarlierWrite((node, read) -> {
             SyncJobs jobs = closing(SyncJobs.builder(node).namespace(name).build());
@@ -217,7 +217,7 @@ public abstract class HolderReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L22: a new leader reads an earlier write")
+    @DisplayName("L28: a new leader reads an earlier write")
     void leader() {
         assertReadsEarlierWrite((node, read) -> closing(SyncElections.using(node))
                 .join(name, new LeadershipListener() {
@@ -232,7 +232,7 @@ public abstract class HolderReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L22: the listener of a shard's new owner reads an earlier write")
+    @DisplayName("L28: the listener of a shard's new owner reads an earlier write")
     void shardListener() {
         assertReadsEarlierWrite((node, read) -> closing(SyncShards.using(node))
                 .join(name, 1, ShardOptions.defaults(), new ShardListener() {
@@ -244,7 +244,7 @@ public abstract class HolderReadConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("L22: a task on a shard reads an earlier write")
+    @DisplayName("L28: a task on a shard reads an earlier write")
     void shardTask() {
         assertReadsEarlierWrite((node, read) -> {
             ShardGroup group = closing(SyncShards.using(node)).join(name, 1);

@@ -44,7 +44,7 @@ class OverloadTest extends OverloadTestBase {
     }
 
     @Test
-    @DisplayName("S42: a flood of calls to one topic leaves room for the other topics")
+    @DisplayName("S65: a flood of calls to one topic leaves room for the other topics")
     @SlowTest
     void quietTopicIsNotShed() {
         List<CompletableFuture<?>> quiet = new ArrayList<>();
@@ -74,7 +74,7 @@ class OverloadTest extends OverloadTestBase {
     }
 
     @Test
-    @DisplayName("S42: values that the store cannot take in time do not fill the heap")
+    @DisplayName("S66: values that the store cannot take in time do not fill the heap")
     @SlowTest
     void waitingValuesAreBounded() {
         world.nodes.forEach(
@@ -122,7 +122,7 @@ class OverloadTest extends OverloadTestBase {
     }
 
     @Test
-    @DisplayName("S42: the first large commits of a sudden overload have a known outcome")
+    @DisplayName("S65: the first large commits of a sudden overload have a known outcome")
     void suddenOverloadLeavesNoOutcomeUnknown() {
         world.store.setCapacity(200);
 

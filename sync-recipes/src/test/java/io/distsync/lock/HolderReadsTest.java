@@ -214,7 +214,7 @@ class HolderReadsTest {
 
     @Test
     @DisplayName(
-            "L23: a cache without a feed has no hit for a holder, who is warned of an eviction that it cannot send")
+            "L29: a cache without a feed has no hit for a holder, who is warned of an eviction that it cannot send")
     void degradedCache() {
         try (SyncCaches caches = SyncCaches.using(node)) {
             SyncCache<String, String> cache =
@@ -263,7 +263,7 @@ class HolderReadsTest {
     }
 
     @Test
-    @DisplayName("L23: a release follows the eviction that a brief outage has delayed")
+    @DisplayName("L29: a release follows the eviction that a brief outage has delayed")
     void releaseWaitsForAnEviction() {
         VirtualTime time = new VirtualTime();
         try (SyncCaches caches =
@@ -284,7 +284,7 @@ class HolderReadsTest {
     // --- hand-overs -------------------------------------------------------------------------------------------------
 
     @Test
-    @DisplayName("L24: a local successor inherits the checks of its predecessor, and reads its write")
+    @DisplayName("L30: a local successor inherits the checks of its predecessor, and reads its write")
     void successorInherits() {
         assertThat(afterPredecessor(() -> handle.put(handle.get() + 1), this::readUnderLock))
                 .isEqualTo(2);

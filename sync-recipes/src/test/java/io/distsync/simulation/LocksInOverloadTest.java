@@ -33,7 +33,7 @@ class LocksInOverloadTest extends OverloadTestBase {
 
     @ParameterizedTest(name = "{0} at {1} times the capacity")
     @CsvSource({"READS_AND_UPDATES, 2", "UPDATES_OF_MAP, 10", "UPDATES_OF_STATES, 2", "LARGE_PUTS, 10"})
-    @DisplayName("S42: an overloaded node keeps its throughput and its leases, and recovers within one timeout")
+    @DisplayName("S65: an overloaded node keeps its throughput and its leases, and recovers within one timeout")
     @SlowTest
     void keepsThroughputAndLeases(Work work, int factor) {
         List<LockGrant> grants = world.nodes.stream()
@@ -103,7 +103,7 @@ class LocksInOverloadTest extends OverloadTestBase {
     @ParameterizedTest(name = "at {0} times the capacity, with leases of {1} s")
     @CsvSource({"2, 15", "10, 3"})
     @DisplayName(
-            "S42: a flood of acquisitions leaves room for the work of the holders, and does not shorten their leases")
+            "S65: a flood of acquisitions leaves room for the work of the holders, and does not shorten their leases")
     @SlowTest
     void holdersOfLocksMakeProgress(int factor, int leaseSeconds) {
         lockOptions = lockOptions.withLease(Duration.ofSeconds(leaseSeconds));
@@ -118,7 +118,7 @@ class LocksInOverloadTest extends OverloadTestBase {
     }
 
     @Test
-    @DisplayName("S42: acquisitions that the store cannot take in time do not fill the heap")
+    @DisplayName("S66: acquisitions that the store cannot take in time do not fill the heap")
     @SlowTest
     void waitingAcquisitionsAreBounded() {
         world.nodes.forEach(
@@ -133,7 +133,7 @@ class LocksInOverloadTest extends OverloadTestBase {
     }
 
     @Test
-    @DisplayName("S42: an acquisition that is given up while it waits is never sent")
+    @DisplayName("S65: an acquisition that is given up while it waits is never sent")
     void abandonedAcquisitionIsNotSent() {
         SyncLocks locks = LockWorkload.locksOf(world, world.node("a"));
         IntStream.range(0, 200).forEach(i -> call(Work.READS, world.node("a"), () -> {}));

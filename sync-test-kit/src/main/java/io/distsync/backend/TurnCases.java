@@ -36,7 +36,7 @@ abstract class TurnCases {
     }
 
     @Test
-    @DisplayName("B84: the first place receives its entries, and changes nothing")
+    @DisplayName("B84, B89: the first place receives its entries, and changes nothing")
     void firstPlaceHasTheTurn(TopicUnderTest topic) {
         topic.put("", "state");
         topic.put("a b\n\u0000\u00e4", "leased", "lease", Duration.ofHours(1));
@@ -87,7 +87,7 @@ abstract class TurnCases {
     }
 
     @Test
-    @DisplayName("B84: a commit out of turn is applied, and its sender learns which of its keys are contended")
+    @DisplayName("B89: a commit out of turn is applied, and its sender learns which of its keys are contended")
     void turnRefusesNoCommit(StoreUnderTest store) {
         beforeAnyExpiry(store, (one, other) -> {
             Version version = other.put("", "1");

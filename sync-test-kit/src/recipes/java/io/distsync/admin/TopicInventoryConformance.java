@@ -205,7 +205,7 @@ public abstract class TopicInventoryConformance extends RecipeConformance {
     }
 
     @Test
-    @DisplayName("O33: an edit must match a known type, and must otherwise be well-formed; no message has a value")
+    @DisplayName("O33, O49: an edit must match a known type, and must otherwise be well-formed; no message has a value")
     void validation() {
         Node owner = new Node();
         Node stranger = new Node();

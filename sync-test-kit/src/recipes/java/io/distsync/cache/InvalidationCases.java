@@ -161,7 +161,7 @@ abstract class InvalidationCases extends CacheTestCase {
     }
 
     @Test
-    @DisplayName("N12: after concurrent puts, no two nodes have different values")
+    @DisplayName("N23: after concurrent puts, no two nodes have different values")
     void concurrentPutsConverge() {
         List<Node> writers = List.of(node(), node());
 

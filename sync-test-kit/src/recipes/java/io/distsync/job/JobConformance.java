@@ -98,7 +98,7 @@ public abstract class JobConformance extends JobInventoryConformance {
     }
 
     @Test
-    @DisplayName("J17: a due time that runs with two numbers of shards is reported")
+    @DisplayName("J27: a due time that runs with two numbers of shards is reported")
     void shardsChangeWithinADueTime() {
         startBlockedRun(new Node(), OPTIONS);
 
@@ -115,7 +115,7 @@ public abstract class JobConformance extends JobInventoryConformance {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisplayName(
-            "J17: a transactional job waits for the former number of shards, or until an operator accepts the repeat")
+            "J27: a transactional job waits for the former number of shards, or until an operator accepts the repeat")
     void transactionalJobDoesNotRepeatADueTime(boolean accepts) {
         JobOptions options = CATCH_UP_ALL.transactional();
         Node first = new Node();
@@ -149,7 +149,7 @@ public abstract class JobConformance extends JobInventoryConformance {
     }
 
     @Test
-    @DisplayName("J17: a transactional job continues by itself once the former shards have finished their due time")
+    @DisplayName("J27: a transactional job continues by itself once the former shards have finished their due time")
     void transactionalJobWaitsForTheRunningAttempt() {
         Node old = new Node();
         Blocker blocker = startBlockedRun(old, OPTIONS);
@@ -167,7 +167,7 @@ public abstract class JobConformance extends JobInventoryConformance {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @DisplayName("J17: a transactional job does not wait for a due time that it would not run again")
+    @DisplayName("J27: a transactional job does not wait for a due time that it would not run again")
     void transactionalJobContinuesWithoutARepeat(boolean hasFixedDelay) {
         JobSchedule schedule = hasFixedDelay ? JobSchedule.fixedDelay(Duration.ofSeconds(100)) : EVERY_100;
         JobOptions options = OPTIONS.transactional();

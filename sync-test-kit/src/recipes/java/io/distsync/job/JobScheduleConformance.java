@@ -168,7 +168,7 @@ public abstract class JobScheduleConformance extends JobTestBase {
     }
 
     @Test
-    @DisplayName("J3: a due time beyond the maximum age is missed, whatever the catch-up allows")
+    @DisplayName("J25: a due time beyond the maximum age is missed, whatever the catch-up allows")
     void maxCatchUpAge() {
         Node node = new Node()
                 .schedule(JOB, EVERY_100, OPTIONS.withMaxCatchUpAge(Duration.ofSeconds(49)), NO_WORK)

@@ -190,7 +190,7 @@ class KafkaSharedBrokerTest extends KafkaBackendTestBase {
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic of the default size works, and a value that does not fit is not committed")
+    @DisplayName("F72: a Kafka topic of the default size works, and a value that does not fit is not committed")
     void defaultSizeWorks() throws Exception {
         try (Admin admin = admin()) {
             admin.createTopics(List.of(new NewTopic("given_x3A_stream_shared", 1, (short) 1)))

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class KafkaTopicsTest extends KafkaBackendTestBase {
 
     @Test
-    @DisplayName("F20: a compacted Kafka topic is rejected")
+    @DisplayName("F72: a compacted Kafka topic is rejected")
     void compactedTopicIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("cleanup.policy", "compact"));
 
@@ -46,7 +46,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic with a low record size limit is rejected, and commits still succeed")
+    @DisplayName("F72: a Kafka topic with a low record size limit is rejected, and commits still succeed")
     void topicWithLowSizeLimitIsRejected() throws Exception {
         create("stream_" + TopicNames.escaped(topic), Map.of("max.message.bytes", "1000"));
 
@@ -60,7 +60,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     }
 
     @Test
-    @DisplayName("F20: a Kafka topic whose min.insync.replicas exceeds its replicas receives records")
+    @DisplayName("F72: a Kafka topic whose min.insync.replicas exceeds its replicas receives records")
     void topicWithFewerReplicasThanItsMinimumWorks() throws Exception {
         String own = "stream_" + TopicNames.escaped(topic);
         create(own, Map.of("min.insync.replicas", "2", "max.message.bytes", "2000000"));
@@ -74,7 +74,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     }
 
     @Test
-    @DisplayName("F20: a value that does not fit a segment of the Kafka topic is not committed")
+    @DisplayName("F72: a value that does not fit a segment of the Kafka topic is not committed")
     void valueLargerThanASegmentIsRefused() throws Exception {
         create(
                 "stream_" + TopicNames.escaped(topic),
@@ -88,7 +88,7 @@ class KafkaTopicsTest extends KafkaBackendTestBase {
     }
 
     @Test
-    @DisplayName("F20: the record size limit of a Kafka topic that another client created is raised")
+    @DisplayName("F72: the record size limit of a Kafka topic that another client created is raised")
     void sizeLimitOfExistingTopicIsRaised() throws Exception {
         String own = "stream_" + TopicNames.escaped(topic);
         create(own, Map.of());

@@ -140,7 +140,7 @@ class FirstLoadTest {
     }
 
     @Test
-    @DisplayName("F28: a first read waits through a brief outage")
+    @DisplayName("F73: a first read waits through a brief outage")
     void aReadWaitsThroughABriefOutage() {
         SyncBackend returning = new ForwardingSyncBackend(backend) {
             @Override

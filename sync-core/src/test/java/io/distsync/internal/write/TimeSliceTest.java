@@ -11,7 +11,7 @@ class TimeSliceTest {
 
     @ParameterizedTest(name = "commits of {0} µs, pauses of {1} µs")
     @CsvSource({"0, 0, 32", "1000, 0, 8", "3000, 0, 3", "8000, 0, 1", "50000, 0, 1", "1000, 3000, 1"})
-    @DisplayName("S38: only a node that writes quickly and without a pause keeps its turn, and only briefly")
+    @DisplayName("S63: only a node that writes quickly and without a pause keeps its turn, and only briefly")
     void commitsPerTurn(long commitMicros, long pauseMicros, int expected) {
         TimeSlice slice = new TimeSlice();
         long nanos = 0;

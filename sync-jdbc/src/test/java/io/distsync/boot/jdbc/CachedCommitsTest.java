@@ -143,7 +143,7 @@ class CachedCommitsTest {
 
     @ParameterizedTest
     @MethodSource("setups")
-    @DisplayName("N13: a commit that PostgreSQL turns into a rollback caches no value")
+    @DisplayName("N24: a commit that PostgreSQL turns into a rollback caches no value")
     void abortedTransactionCachesNothing(String mode, boolean cacheFirst) {
         Row row = row(mode, cacheFirst);
         Methods methods = row.methods();
@@ -178,7 +178,7 @@ class CachedCommitsTest {
 
     @ParameterizedTest
     @MethodSource("setups")
-    @DisplayName("N12: a put does not undo the write of a listener that follows its commit")
+    @DisplayName("N23: a put does not undo the write of a listener that follows its commit")
     void putDoesNotUndoTheWriteOfAListener(String mode, boolean cacheFirst) {
         Row row = row(mode, cacheFirst);
         Methods methods = row.methods();

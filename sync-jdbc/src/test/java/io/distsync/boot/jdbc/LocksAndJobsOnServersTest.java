@@ -404,7 +404,7 @@ class LocksAndJobsOnServersTest {
     }
 
     @Test
-    @DisplayName("J17: only a job that finishes its runs in a transaction waits for the former number of shards")
+    @DisplayName("J27: only a job that finishes its runs in a transaction waits for the former number of shards")
     void numberOfShardsChangesWithinARun() {
         String group = "sync.shards.groups.accounts.";
         Node before = start(List.of(Jpa.class, Interest.class), group + "count=2", group + "max-shards=1");

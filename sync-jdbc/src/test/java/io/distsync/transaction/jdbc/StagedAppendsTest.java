@@ -45,7 +45,7 @@ class StagedAppendsTest extends StagingTestBase {
 
     @ParameterizedTest
     @MethodSource("levels")
-    @DisplayName("T17: an open transaction delays no other stream, reader or subscriber")
+    @DisplayName("T21: an open transaction delays no other stream, reader or subscriber")
     void openTransactionDelaysNothingElse(String level) throws Exception {
         List<Object> received = new CopyOnWriteArrayList<>();
         events.subscribe(Version.ABSENT, event -> received.add(event.data().amount()), received::add);
@@ -239,7 +239,7 @@ class StagedAppendsTest extends StagingTestBase {
     }
 
     @Test
-    @DisplayName("T17: ordinary writes to a locked stream time out, but an erasure succeeds")
+    @DisplayName("T21: ordinary writes to a locked stream time out, but an erasure succeeds")
     void lockedStreamTimesOut() throws Exception {
         events.append("a", Expected.absent(), booked(1));
         try (Open open = new Open();

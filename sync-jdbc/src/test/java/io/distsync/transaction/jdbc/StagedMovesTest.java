@@ -88,7 +88,7 @@ class StagedMovesTest extends StagingTestBase {
     }
 
     @Test
-    @DisplayName("T17: several commands on one stream do not lock the event store")
+    @DisplayName("T21: several commands on one stream do not lock the event store")
     void loadOfOwnStagedEventsLocksNothing() throws SQLException {
         events.append("account", Expected.absent(), booked(1));
         try (Open open = new Open()) {

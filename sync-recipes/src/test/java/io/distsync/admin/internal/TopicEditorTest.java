@@ -54,7 +54,7 @@ class TopicEditorTest {
             "SOON"   | 1          | the value has an unknown constant in property 'day', on line 3; 'day' has the type DayOfWeek
             "MONDAY" | -1         | the value has content that its constructor rejects
             """)
-    @DisplayName("O33: a refused edit names the cause, the property and the line of the request")
+    @DisplayName("O49: a refused edit names the cause, the property and the line of the request")
     void refusalNamesTheCause(String day, String requests, String message) {
         service.send(TOPIC, LIMIT);
         Action edit = topics.offered("limit", "edit")
@@ -74,7 +74,7 @@ class TopicEditorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"counter\": 1}", "{\"counter\": 1, \"note\": 5}"})
-    @DisplayName("O33: a refused edit names a missing or converted property and its type")
+    @DisplayName("O49: a refused edit names a missing or converted property and its type")
     void refusalNamesTheType(String value) {
         service.send(Topic.of("noted", Noted.class), new Noted(0, ""));
         Action edit = topics.offered("noted", "edit").withArgument("value", value);

@@ -137,7 +137,7 @@ class PinnedVirtualThreadsTest {
     }
 
     @Test
-    @DisplayName("S48: a caller that has lost its place still runs its function itself, before the service closes")
+    @DisplayName("S60, S48: a caller that has lost its place still runs its function itself, before the service closes")
     void functionOfACallerWithoutACarrierStaysOnItsThread() {
         ThreadLocal<Long> step = ThreadLocal.withInitial(() -> 0L);
         Supplier<?> update = () -> {

@@ -26,7 +26,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 class RaftReadinessTest {
 
     @Test
-    @DisplayName("F37: a Raft member without a majority starts, but is not ready")
+    @DisplayName("F80: a Raft member without a majority starts, but is not ready")
     void raftWithoutMajority(@TempDir Path directory) {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(DenyList.class)
                 .web(WebApplicationType.NONE)

@@ -139,7 +139,7 @@ class CircuitBreakerTest {
 
     @Test
     @SlowTest
-    @DisplayName("S42: the circuit breaker does not take an overload for an outage")
+    @DisplayName("S65: the circuit breaker does not take an overload for an outage")
     void shedCallsLeaveTheCircuitClosed() {
         CircuitBreakerRegistry registry = CircuitBreakerRegistry.ofDefaults();
         bare.withBean(SyncBackend.class, () -> new SilentBackend(new SlowReads(store)))

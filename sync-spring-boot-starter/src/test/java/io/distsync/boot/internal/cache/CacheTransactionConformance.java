@@ -83,7 +83,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a transaction reads its own writes, and a rollback stores none of its values")
+    @DisplayName("N24: a transaction reads its own writes, and a rollback stores none of its values")
     void rollbackStoresNoValue() {
         read(prices(0));
         inTransaction(status -> {
@@ -102,7 +102,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @ValueSource(strings = {"evict", "put", "clear"})
-    @DisplayName("N13: a rollback still invalidates what an inner transaction has committed")
+    @DisplayName("N24: a rollback still invalidates what an inner transaction has committed")
     void rollbackStillInvalidates(String write) {
         assertAllNodesRead(OLD, this::read);
         inTransaction(outer -> {
@@ -119,7 +119,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a rollback evicts only the values that its putIfAbsent has stored")
+    @DisplayName("N24: a rollback evicts only the values that its putIfAbsent has stored")
     void rollbackEvictsInsertedValue() {
         cache(0).put(List.of(key), OLD);
         inTransaction(status -> {
@@ -135,7 +135,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     /** The nodes wait longer for a load than the test may run. */
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "SYNC"})
-    @DisplayName("N13: transactions that load the same keys in opposite order do not wait for each other")
+    @DisplayName("N24: transactions that load the same keys in opposite order do not wait for each other")
     void transactionsDoNotWaitForEachOther(Form form) {
         List<Object> keys = List.of(key, List.of(key));
         Phaser step = new Phaser(2);
@@ -154,7 +154,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @ValueSource(strings = {"evict", "beforeInvocation", "put", "clear"})
-    @DisplayName("N13: a late commit removes the old value that other callers loaded meanwhile")
+    @DisplayName("N24: a late commit removes the old value that other callers loaded meanwhile")
     void lateCommitRemovesOldValue(String write) {
         inTransaction(status -> {
             update(NEW);
@@ -173,7 +173,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: an eviction before the invocation is immediate")
+    @DisplayName("N24: an eviction before the invocation is immediate")
     void evictionBeforeInvocationIsImmediate() {
         read(prices(0));
         inTransaction(status -> prices(0)
@@ -183,7 +183,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("N13: an uncommitted row never reaches the cache")
+    @DisplayName("N24: an uncommitted row never reaches the cache")
     void uncommittedRowIsNotCached(Form form) {
         inTransaction(status -> {
             Price uncommitted = update(NEW);
@@ -197,7 +197,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @EnumSource
-    @DisplayName("N13: a load that may see the uncommitted rows of others is not cached")
+    @DisplayName("N25: a load that may see the uncommitted rows of others is not cached")
     void dirtyReadIsNotCached(Form form) {
         for (boolean readOnly : List.of(true, false)) {
             TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
@@ -214,7 +214,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "SYNC"})
-    @DisplayName("N13: a dirty read is not cached if its transaction ends inside the cached method")
+    @DisplayName("N25: a dirty read is not cached if its transaction ends inside the cached method")
     void enclosedDirtyReadIsNotCached(Form form) {
         TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
         dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
@@ -228,7 +228,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest(name = "annotation: {0}")
     @ValueSource(booleans = {true, false})
-    @DisplayName("N13: a put that may hold the uncommitted rows of others becomes an eviction")
+    @DisplayName("N25: a put that may hold the uncommitted rows of others becomes an eviction")
     void dirtyPutEvicts(boolean annotated) {
         TransactionTemplate dirty = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
         dirty.setIsolationLevel(TransactionDefinition.ISOLATION_READ_UNCOMMITTED);
@@ -264,7 +264,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @DisplayName("N13: a load is cached at the commit, or at once in a read-only transaction")
+    @DisplayName("N24: a load is cached at the commit, or at once in a read-only transaction")
     void committedLoadIsCached(boolean readOnly) {
         TransactionTemplate transaction = transaction(TransactionDefinition.PROPAGATION_REQUIRED);
         transaction.setReadOnly(readOnly);
@@ -278,7 +278,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a rollback to a savepoint discards the values that were put")
+    @DisplayName("N24: a rollback to a savepoint discards the values that were put")
     void savepointRollbackDiscardsValues() {
         inTransaction(outer -> transaction(TransactionDefinition.PROPAGATION_NESTED)
                 .executeWithoutResult(nested -> {
@@ -290,7 +290,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: an independent inner transaction commits its own writes")
+    @DisplayName("N24: an independent inner transaction commits its own writes")
     void innerTransactionIsIndependent() {
         inTransaction(outer -> {
             prices(0).put(key, OLD);
@@ -303,7 +303,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a callback after the commit sees the writes and may add its own")
+    @DisplayName("N24: a callback after the commit sees the writes and may add its own")
     void callbackAfterCommitMayWrite() {
         inTransaction(status -> {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -322,7 +322,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a commit with an unknown outcome evicts the keys that it wrote")
+    @DisplayName("N24: a commit with an unknown outcome evicts the keys that it wrote")
     void unknownOutcomeEvicts() {
         read(prices(0));
         TransactionTemplate losesReply = new TransactionTemplate(new DataSourceTransactionManager(database) {
@@ -341,7 +341,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a load of an open transaction neither delays an inner transaction nor hides its eviction")
+    @DisplayName("N24: a load of an open transaction neither delays an inner transaction nor hides its eviction")
     void deferredLoadHidesNoEviction() {
         inTransaction(outer -> {
             read(prices(0));
@@ -358,7 +358,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
 
     @ParameterizedTest
     @ValueSource(strings = {"evict", "put"})
-    @DisplayName("N13: a deferred write uses the key as it was at the call")
+    @DisplayName("N24: a deferred write uses the key as it was at the call")
     void reusedKeyReachesEachEntry(String write) {
         // These texts have one hash code, so only their contents tell the keys apart.
         List<String> names = List.of("AaAa", "AaBB", "BBAa");
@@ -383,7 +383,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a deferred load is not cached for a key that has changed")
+    @DisplayName("N24: a deferred load is not cached for a key that has changed")
     void loadOfAChangedKeyIsDropped() {
         inTransaction(status -> {
             List<Object> reused = new ArrayList<>(List.of(key, "Aa"));
@@ -395,7 +395,7 @@ abstract class CacheTransactionConformance extends CachingNodes {
     }
 
     @Test
-    @DisplayName("N13: a transaction sees its eviction of an equal key with another id")
+    @DisplayName("N24: a transaction sees its eviction of an equal key with another id")
     void ownEvictionHidesAnotherSpelling() {
         URI cached = URI.create("file:/" + key);
         cache(0).put(cached, OLD);

@@ -171,7 +171,7 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
     }
 
     @Test
-    @DisplayName("N12: of two puts in the opposite order to the database, the last to arrive wins until an eviction")
+    @DisplayName("N23: of two puts in the opposite order to the database, the last to arrive wins until an eviction")
     void putsInOppositeOrderConverge() {
         assertThat(prices(0).readSettling(key, this::select)).isEqualTo(OLD);
         prices(0).putSettling(key, () -> {

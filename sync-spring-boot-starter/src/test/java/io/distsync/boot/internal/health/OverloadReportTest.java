@@ -21,7 +21,7 @@ class OverloadReportTest {
     private final VirtualTime time = new VirtualTime();
 
     @Test
-    @DisplayName("S42: a detail of the health and one warning show an overload, and the status stays")
+    @DisplayName("S65: a detail of the health and one warning show an overload, and the status stays")
     void overloadIsReported(CapturedOutput output) {
         try (SyncService service = SyncService.local()) {
             SyncHealthIndicator indicator = new SyncHealthIndicator(service, time, Duration.ZERO);

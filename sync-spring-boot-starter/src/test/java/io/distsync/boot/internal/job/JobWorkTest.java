@@ -185,8 +185,7 @@ class JobWorkTest {
         "future, org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler",
         "future, org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler"
     })
-    @DisplayName(
-            "J9: a future that outlasts the time limit keeps its lease, and its node reports it and starts no other run")
+    @DisplayName("J26, J9: a future that outlasts the time limit keeps its lease, is reported, and blocks other runs")
     void overdueFutureCountsAsRunning(String type, Class<?> scheduler) {
         AtomicInteger calls = new AtomicInteger();
         Callable<?> body = () -> {

@@ -68,7 +68,7 @@ class SyncListenerStartTest extends AbstractSyncListenerTest {
     }
 
     @Test
-    @DisplayName("F31: the startup continues without an answer, and the first read fails")
+    @DisplayName("F76: the startup continues without an answer, and the first read fails")
     void silentStore(CapturedOutput output) {
         logging.setLogLevel(FirstLoad.class.getName(), LogLevel.INFO);
         subscribingOn(subscription -> {})

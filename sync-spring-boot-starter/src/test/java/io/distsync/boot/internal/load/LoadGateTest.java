@@ -232,7 +232,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: an outage keeps a new node unready, delays no start, and is no stall")
+    @DisplayName("F80, F79: an outage keeps a new node unready, delays no start, and is no stall")
     void outage(CapturedOutput output) {
         backend.hold();
         backend.markUnreachable(Instant.EPOCH);
@@ -263,7 +263,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F28: a constructor waits for its view beyond sync.timeout, as long as the start would")
+    @DisplayName("F74: a constructor waits for its view beyond sync.timeout, as long as the start would")
     void constructorWaits() throws Exception {
         backend.hold();
         var starting = CompletableFuture.supplyAsync(
@@ -277,7 +277,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F28: a constructor waits through a reconnect that follows sync.timeout")
+    @DisplayName("F74: a constructor waits through a reconnect that follows sync.timeout")
     void constructorOutlastsAReconnect() throws Exception {
         backend.hold();
         var starting = CompletableFuture.supplyAsync(
@@ -294,7 +294,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: readiness waits for the replay of a read model in memory, unless it has failed")
+    @DisplayName("F81: readiness waits for the replay of a read model in memory, unless it has failed")
     void replay() {
         var context = start(Totals.class, "sync.lifecycle.load-stall-timeout=1d");
         assertThat(readiness(context)).isEqualTo(REFUSING_TRAFFIC);
@@ -321,7 +321,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F28: a constructor that reads during an outage fails the start with an analysis")
+    @DisplayName("F74: a constructor that reads during an outage fails the start with an analysis")
     void constructorFails(CapturedOutput output) {
         backend.hold();
         backend.markUnreachable(Instant.EPOCH);
@@ -333,7 +333,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F28: during the start, only a Raft member waits for a store that is down")
+    @DisplayName("F74: during the start, only a Raft member waits for a store that is down")
     void raftMemberWaitsForItsMajority() {
         try (StartupPatience patience = new StartupPatience(Duration.ofSeconds(30))) {
             var raft = new BackendInfo("raft", true, 1 << 20, Instant.EPOCH, Map.of());
@@ -352,7 +352,7 @@ class LoadGateTest {
     @ServerTest
     @CsvSource({"redis, resetpass", "redis, -xadd", "kafka, resetpass"})
     @DisplayName(
-            "F37: a store that refuses the node keeps it unready beyond the stall timeout, and does not delay the start")
+            "F80, F79: a store that refuses the node keeps it unready beyond the stall timeout, but delays no start")
     void refusedNode(String mode, String rule, CapturedOutput output) {
         try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE)) {
             redis.call("ACL", "SETUSER", "shop", "on", ">secret", "~*", "&*", "+@all", rule);
@@ -387,7 +387,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: only an outage of sync.timeout ends the wait of the start for a load that has begun")
+    @DisplayName("F79: only an outage of sync.timeout ends the wait of the start for a load that has begun")
     void reconnect() {
         backend.hold();
         var context = start(Handle.class, "sync.timeout=1h");
@@ -411,7 +411,7 @@ class LoadGateTest {
 
     @ParameterizedTest
     @ValueSource(classes = {DenyList.class, ReplicaOfMap.class})
-    @DisplayName("F37: a view that is refused as too large keeps the application unready beyond the stall timeout")
+    @DisplayName("F81: a view that is refused as too large keeps the application unready beyond the stall timeout")
     void refusedView(Class<?> user, CapturedOutput output) {
         NodeState.of(backend).memoryBudget().setViewLimit(1_000);
         var context = start(user, "sync.lifecycle.load-stall-timeout=100ms");
@@ -423,7 +423,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: the refusal of a view that a bean has opened through the service is only logged")
+    @DisplayName("F81: the refusal of a view that a bean has opened through the service is only logged")
     void refusedViewOfABean(CapturedOutput output) {
         NodeState.of(backend).memoryBudget().setViewLimit(1_000);
 
@@ -432,7 +432,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: readiness ignores a view that is opened through the service after the refresh")
+    @DisplayName("F81: readiness ignores a view that is opened through the service after the refresh")
     void laterView() {
         var context = start(EveryState.class, "sync.lifecycle.load-stall-timeout=1d");
         backend.hold();
@@ -444,7 +444,7 @@ class LoadGateTest {
     }
 
     @Test
-    @DisplayName("F37: by default, the start waits for the loads")
+    @DisplayName("F79: by default, the start waits for the loads")
     void extendedStart(CapturedOutput output) throws Exception {
         var starting = CompletableFuture.supplyAsync(() -> run(withDefaults(DenyList.class)));
         eventually().untilAsserted(() -> assertThat(output).contains("first load of listener 'deny'"));

@@ -86,7 +86,7 @@ class AnnotatedHolderReadsTest {
     }
 
     @Test
-    @DisplayName("L24: the @LeaderOnly calls of a term share one check")
+    @DisplayName("L30: the @LeaderOnly calls of a term share one check")
     void leaderChecksOnceInATerm() {
         nodes.run(node -> {
             for (int i = 0; i < 3; i++) {

@@ -139,7 +139,7 @@ class RecipeMetersTest {
 
     @Test
     @Timeout(60)
-    @DisplayName("F28: meters and the endpoint do not wait for a view")
+    @DisplayName("F75: meters and the endpoint do not wait for a view")
     void monitoringDoesNotWaitForAView() {
         SyncBackend silent = mock(SyncBackend.class, delegatesTo(LocalSyncBackend.create()));
         Subscription nothing = () -> {};
