@@ -220,6 +220,7 @@ public final class JobOptions {
     /**
      * Returns a copy for a task that {@linkplain io.distsync.transaction.SyncTransaction#finish finishes} its runs in a transaction. If the number of shards changes within a
      * run, the job then waits until the former number returns, or until {@link SyncJobs#acceptRepeat}.
+     * The wait also ends when the catch-up options skip that due time. A job with a fixed delay does not wait.
      */
     public JobOptions transactional() {
         return new JobOptions(

@@ -378,6 +378,7 @@ public final class SyncJobs implements AutoCloseable {
         /**
          * Sets how far the wall clock may differ from that of the store. The default is one minute. A node that exceeds the limit
          * starts no run. Within the limit, a run starts when both clocks have reached its due time.
+         * In Raft mode, the clock of the store is the median of the voters' clocks.
          *
          * @throws IllegalArgumentException if the limit is shorter than a second or longer than 100 years
          */

@@ -96,6 +96,10 @@ public final class LockGrant implements FencedHolder, AutoCloseable {
      * Keeps an exclusive lock until the transaction of the calling thread ends, even if the grant is closed earlier. A read-write
      * transaction rolls back if the lock is known to be lost when it commits. The thread can acquire the lock again once it has closed
      * the grant, and a maximum hold ends with the grant. This method does nothing without a transaction of the Spring Boot starter.
+     *
+     * <p>The lock ends after the {@code afterCommit} callbacks, and before all {@code AFTER_COMMIT} event listeners. A
+     * thread that acquires the kept lock again receives the same token. It can also do so in a {@code REQUIRES_NEW}
+     * method, although that method does not see the rows of the outer transaction.
      */
     public void keepForTransaction() {
         KeptLocks.keep(handle);

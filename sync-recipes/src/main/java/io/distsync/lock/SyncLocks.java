@@ -41,6 +41,9 @@ import java.util.function.Function;
  * that the store loses no data and that its clock does not jump. A paused process can still resume its work after it
  * has lost the lock, so external resources must check {@link LockGrant#token()}.
  *
+ * <p><b>Nested calls.</b> The methods of this class are not reentrant: a thread that requests a lock that it holds
+ * waits for itself. Pass the grant to the nested code, which can call {@link LockGrant#reenter()}.
+ *
  * <p>Any non-empty string is a valid name, and the number of names is unlimited. A free lock takes almost no space in
  * the store after a few minutes, and no memory in this process after garbage collection.
  */

@@ -3,7 +3,9 @@ package io.distsync.docs;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.DistributedSync;
 import io.distsync.SyncService;
+import io.distsync.Topic;
 import io.distsync.counter.LeasedCounter;
 import io.distsync.counter.SyncCounter;
 import io.distsync.counter.SyncCounters;
@@ -39,6 +41,19 @@ class CounterExamplesTest {
         assertThat(cluster.node(SyncCounters::using).counter("orders").increment())
                 .isEqualTo(2);
         counters.close();
+    }
+
+    @Test
+    void putOnItsTopicResetsACounter() {
+        try (SyncCounters counters = SyncCounters.using(service)) {
+            counters.counter("orders").add(7);
+
+            try (DistributedSync<Long> orders = service.sync(Topic.of("counter:orders", Long.class))) {
+                orders.put(0L);
+            }
+
+            assertThat(counters.counter("orders").increment()).isEqualTo(1);
+        }
     }
 
     @Test

@@ -104,6 +104,35 @@ class LockExamplesTest {
     }
 
     @Test
+    void optionsDeriveFromTheDefaultsOfTheLocks() {
+        try (SyncLocks locks = SyncLocks.using(service)) {
+            LockOptions reading = locks.defaults().shared();
+            String text = locks.withLock("catalogue", Duration.ofSeconds(5), reading, grant -> read("catalogue"));
+
+            assertThat(text).isEqualTo("catalogue");
+        }
+    }
+
+    @Test
+    void grantOfTryLockIsClosedByTheCaller() {
+        try (SyncLocks locks = SyncLocks.using(service)) {
+            Optional<LockGrant> acquired = locks.tryLock("report", Duration.ZERO);
+            if (acquired.isPresent()) {
+                try (LockGrant grant = acquired.get()) {
+                    writeReport(grant);
+                }
+            }
+
+            assertThat(done).containsExactly("report");
+            assertThat(isFreeElsewhere("report")).isTrue();
+        }
+    }
+
+    private void writeReport(LockGrant grant) {
+        write(grant.name());
+    }
+
+    @Test
     void fence() {
         SyncMap<String> map = service.map(Topic.of("orders", String.class));
         try (SyncLocks locks = SyncLocks.using(service);

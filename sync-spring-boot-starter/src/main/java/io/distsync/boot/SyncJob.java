@@ -27,6 +27,8 @@ import java.util.concurrent.TimeUnit;
  * An interrupt cancels a subscription or a coroutine. A future is never cancelled, and counts as running until it completes.
  *
  * <p>Each of several annotations on a method declares a job with its own name. These jobs do not exclude each other.
+ * If the declared type of a lazy bean does not have the method, the job is scheduled only when the bean is created.
+ * Declare such a bean with its own class.
  *
  * <p><b>Shards.</b> With {@link EachShard}, each shard has its own due times, history and transaction. If the number of
  * shards changes while only some have finished a due time, all new shards run it.
@@ -34,7 +36,9 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Transactions.</b> If the method has a read-write transaction on the store's database in PostgreSQL mode, that transaction
  * also finishes the run. Its rows then commit at most once for each due time, and every exception rolls it back, even a checked
  * one. In every mode, an attempt fails if the method's transaction rolls back. The transaction of a method with an asynchronous
- * result ends before the work, so it does not finish the run.
+ * result ends before the work, so it does not finish the run. Neither does the transaction of an opaque proxy.
+ * Finishing a run needs the privileges for the tables of distsync, so a method that executes {@code SET LOCAL ROLE}
+ * must reset the role before it returns.
  *
  * <p><b>Migration.</b> The method can keep {@link SyncLocked} or ShedLock's {@code @SchedulerLock} while older nodes still call
  * it through {@code @Scheduled}. A scheduled run is skipped if such a node holds the lock. Manual runs, further attempts and the
@@ -43,7 +47,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Exactly one of the cron expression, the fixed rate and the fixed delay must be set. The value {@code "-"} disables the job
  * on this node. All texts may contain placeholders ({@code ${…}}) and expressions ({@code #{…}}). A duration has a format such as
  * {@code 30s} or {@code PT30S}, or is a number in the {@link #timeUnit()}. An invalid attribute makes startup fail.
- * All texts except the name and the scheduler follow live configuration.
+ * All texts except the name and the scheduler follow live configuration. A disabled job catches up when it is enabled
+ * again, unless live configuration enables it with another schedule than it had before.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -21,7 +21,9 @@ import org.springframework.core.annotation.AliasFor;
  *
  * <p><b>Proxies.</b> The annotation applies only to calls through the bean's proxy, not to self-invocation. Startup
  * fails if the proxy cannot intercept the method because it is private, final, static, or missing from the interfaces
- * of a JDK proxy. It also fails if the bean calls the method itself, unless the caller has the same lock.
+ * of a JDK proxy. It also fails if the bean calls the method itself, unless the caller has the same lock. That check
+ * includes the default methods of repositories and HTTP clients. It misses a call through a variable or a static method
+ * that has received {@code this}, and does not run in a native image.
  *
  * <p><b>Release.</b> The lock is released when the method returns or throws. If the method returns a {@code
  * CompletionStage} or {@code CompletableFuture}, the lock is released when that stage completes. Cancelling the
@@ -35,6 +37,10 @@ import org.springframework.core.annotation.AliasFor;
  * <p><b>Nested calls.</b> The lock is reentrant. A nested call with the same lock name on the same thread has the
  * same fencing token. Other threads wait, including threads that the method starts. Calls from one method or one
  * transaction run in turn: the lock is busy for a call until the stage of the previous call completes.
+ * The method does not reenter a lock that its caller has acquired through {@link io.distsync.lock.SyncLocks}.
+ *
+ * <p><b>Shutdown.</b> The application waits for running calls. To stop the application from a locked method, call
+ * {@code SpringApplication.exit}. After {@code System.exit}, the shutdown would wait for the calling method itself.
  *
  * <p><b>Fencing.</b> {@link SyncLockedGrants} provides the grant and its fencing token during the call. A lock can be
  * lost while the method runs (see {@link io.distsync.lock.LockGrant}). The loss is logged. A read-write transaction

@@ -57,7 +57,7 @@ public interface LoadBalancer {
     /**
      * Chooses the instance with the fewest jobs relative to its weight. If most instances are idle, the choice is
      * roughly proportional to the weights. If none is idle, the strategy scans all instances; {@link
-     * #powerOfTwoChoices} avoids that cost.
+     * #powerOfTwoChoices} avoids that cost. An instance that fails fast attracts calls, unless it is ejected.
      */
     static LoadBalancer leastConnections(JobCounts counts) {
         return leastConnections(counts, LoadBalancer::randomBits);
@@ -70,7 +70,8 @@ public interface LoadBalancer {
 
     /**
      * Draws two instances by weight and chooses the one with fewer jobs relative to its weight. (Mitzenmacher, The
-     * Power of Two Choices in Randomized Load Balancing, 2001.)
+     * Power of Two Choices in Randomized Load Balancing, 2001.) If most instances are idle, it acts like {@link
+     * #random()}.
      */
     static LoadBalancer powerOfTwoChoices(JobCounts counts) {
         return powerOfTwoChoices(counts, LoadBalancer::randomBits);

@@ -98,4 +98,24 @@ class ShardExamplesTest {
                     }
                 }));
     }
+
+    @Test
+    void eachTenantIsBilledInItsShard() {
+        try (LoggedWork billed = new LoggedWork(TenantBilling.class)) {
+            nodes.contexts()
+                    .withConfiguration(
+                            AutoConfigurations.of(SyncAutoConfiguration.class, SyncShardsAutoConfiguration.class))
+                    .withPropertyValues("sync.shards.groups.tenants.count=64")
+                    .withBean(TenantBilling.class)
+                    .run(context -> {
+                        ShardGroup tenants =
+                                context.getBean(SyncShardGroups.class).group("tenants");
+                        eventually().until(() -> tenants.owned().size() == 64);
+
+                        context.getBean(TenantBilling.class).sendInvoices();
+
+                        assertThat(billed.lines()).hasSize(3).contains("Sending the due invoices of tenant-2");
+                    });
+        }
+    }
 }

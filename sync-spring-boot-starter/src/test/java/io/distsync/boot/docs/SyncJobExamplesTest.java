@@ -106,4 +106,24 @@ class SyncJobExamplesTest {
                                     .contains(SUCCEEDED));
                 });
     }
+
+    @Test
+    void triggeredJobReceivesTheTimeOfTheRequest() {
+        try (LoggedWork sent = new LoggedWork(InvoiceJob.class)) {
+            nodes.contexts()
+                    .withConfiguration(
+                            AutoConfigurations.of(SyncAutoConfiguration.class, SyncJobsAutoConfiguration.class))
+                    .withBean(InvoiceJob.class)
+                    .run(context -> {
+                        SyncJobs jobs = context.getBean(SyncJobs.class);
+                        jobs.pause("invoices");
+                        Instant due = jobs.trigger("invoices");
+                        jobs.resume("invoices");
+                        List<JobRecord> history = jobs.history("invoices");
+
+                        assertThat(history).noneMatch(item -> item.outcome().isFailure());
+                        eventually().until(() -> sent.lines().contains("Sending the invoices up to " + due));
+                    });
+        }
+    }
 }
