@@ -230,8 +230,21 @@ public final class CacheOptions {
      * Each hit then decodes the value. A value that cannot be encoded within {@link #maxValueBytes()}
      * is copied with Java serialization and stays in memory. If that fails too, it is not cached.
      *
-     * <p>Unless this method is called, the cache copies only mutable values. All callers then receive the same instance of a
-     * value that cannot be copied exactly. With {@code false}, the cache copies nothing.
+     * <p>With {@code false}, the cache copies nothing. Unless this method is called, the cache copies only mutable
+     * values, and the copy of an entity keeps Hibernate's loaded collections. If a copy would not find the elements of
+     * a library's hash table, Java serialization copies the value. If that fails too, all callers receive the same
+     * instance. They also receive the same instance of a value that contains one of these parts:
+     *
+     * <ul>
+     *   <li>a lazy relation that is not loaded, or a collection of EclipseLink;
+     *   <li>a counter, a lock, a blocking queue, a client, or a function such as that of a keyset {@code Window};
+     *   <li>a comparator that tells a copy from its original;
+     *   <li>a field that holds a concurrent map or a comparator with a state;
+     *   <li>a record in a cycle, or a record whose constructor would change the components again in a copy.
+     * </ul>
+     *
+     * <p>If such a value is an {@code ArrayList}, a {@code HashSet} or a {@code HashMap}, each caller receives its own
+     * collection with the same elements.
      */
     public CacheOptions withCopyValues(boolean value) {
         return with(copy -> copy.copyValues = value);

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Keys</b> are compared by value: strings, numbers, enums, value types of the JDK, records, collections, and
  * other classes that override {@code equals} or {@code toString}. Nodes identify an object of such a class by the
  * non-transient fields that its {@code equals} compares. Other keys cause an {@link IllegalArgumentException}; see
- * {@link CacheOptions#withKeyMapper}. Keys must not be modified.
+ * {@link CacheOptions#withKeyMapper}. Keys must not be modified. Each write clears the whole cache if its key is a
+ * {@code URL} or a {@code file:} URI, or if the key's {@code equals} ignores case, padding, scale, order or a field
+ * that the constructor computes. If {@code equals} compares a transient field, an enclosing instance or a captured
+ * variable, values stay in memory, and keys with the same fields displace each other.
  *
  * <p><b>Values</b> may be {@code null}. Each reader receives its own {@linkplain CacheOptions#withCopyValues
  * copy} of a mutable value. A value that is too large, or that another node
@@ -89,7 +92,8 @@ public interface SyncCache<K, V> {
 
     /**
      * Replaces the value on all nodes. Use this method after a change of the source. Store the result of a read with
-     * {@link #get} or {@link CacheLookup.Miss#fill}, which detect that it is outdated.
+     * {@link #get} or {@link CacheLookup.Miss#fill}, which detect that it is outdated. During a rolling upgrade that
+     * changes the class of the values, a put also overwrites the value of the other release.
      */
     void put(K key, @Nullable V value);
 
@@ -115,7 +119,10 @@ public interface SyncCache<K, V> {
     /** Removes the keys on all nodes, with fewer messages than single evictions need. The removal is not atomic. */
     void evictAll(Collection<? extends K> keys);
 
-    /** Removes all keys on all nodes. The duration does not depend on the number of entries. */
+    /**
+     * Removes all keys on all nodes. The duration does not depend on the number of entries. Each cleared cache name
+     * leaves 12 kB that Redis cannot evict. Beyond about 1,000 such names, entries of other caches can become misses.
+     */
     void clear();
 
     /** Behaves like {@link #clear} without blocking. */

@@ -458,6 +458,7 @@ public final class EventStore<E> implements AutoCloseable {
     /**
      * Erases the data and metadata of an event, and the snapshot of its stream. The stream name, number, id and position
      * remain. Read models keep their copies until they are rebuilt. If later events depend on this one, {@link #redact} it.
+     * A subscriber may still receive the event if its node has already fetched it.
      *
      * @return false if the event does not exist, or was already erased or trimmed
      * @throws RejectedException if the stream was trimmed and has a snapshot, which its events cannot restore. Nothing is
@@ -610,7 +611,8 @@ public final class EventStore<E> implements AutoCloseable {
         /**
          * Sets the estimated size at which appends are refused. Each node can exceed it by one commit. The default is the
          * backend's {@link BackendInfo#EVENT_CAPACITY}: no limit on PostgreSQL, 1 GiB on Redis, and otherwise a quarter of
-         * the maximum heap, which is capped at 256 MiB except in local mode.
+         * the maximum heap, which is capped at 256 MiB except in local mode. The estimate excludes read models and most
+         * snapshots. A trimmed stream counts until it is deleted.
          */
         public Builder<E> maxBytes(long value) {
             maxBytes = ArgumentChecks.atLeast("maxBytes", value, 1);

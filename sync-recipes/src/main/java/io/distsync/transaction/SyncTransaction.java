@@ -30,11 +30,15 @@ import java.util.function.UnaryOperator;
  * <p><b>Locks.</b> {@link #stage} locks one stream, and any other write its whole topic or event store,
  * until the transaction ends. Other writers wait. A reader waits only for staged events that cannot enter a locked event store.
  * A read locks nothing, unless it must expire an overdue entry or needs the positions of events that this transaction has staged.
- * Write rows first and topics last, and {@link #lock} several topics together.
+ * Write rows first and topics last, and {@link #lock} several topics together. Before it locks a topic, a
+ * transaction waits up to a second for ordinary updates of the same keys. It then waits as a row update does, until
+ * the timeout of the transaction or the {@code lock_timeout} of the session.
  *
  * <p><b>Failures.</b> Each call is atomic, and nothing is retried. A refusal, such as a stale token, a wrong version or an
  * exception from an update function, writes nothing and leaves the transaction usable. After a failure of the database, such
- * as a deadlock, the transaction can only roll back.
+ * as a deadlock, the transaction can only roll back. After the idle timeout has ended the session, the next joined call
+ * or the commit throws {@link io.distsync.error.NotAppliedException}. If a statement of the application comes first,
+ * Spring reports a failed rollback instead.
  *
  * <p>A method throws {@link IllegalStateException} if another thread calls it, or if the transaction has ended. It throws
  * {@link IllegalArgumentException} for a topic that belongs to a recipe such as a lock, and for an event store of another

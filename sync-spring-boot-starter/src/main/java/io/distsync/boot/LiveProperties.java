@@ -11,6 +11,9 @@ import java.util.function.Supplier;
  * An invalid change leaves the last valid object in place. If a {@code @Bean} method creates the type, each stored change
  * calls that method again. Without the import, the value never changes. Implementations are thread-safe.
  *
+ * <p>Spring Cloud's {@code /actuator/refresh} keeps the imported values. This object sees the refreshed local files
+ * only with the next stored change.
+ *
  * @param <T> the type of a {@code @ConfigurationProperties} bean, preferably a record
  */
 public interface LiveProperties<T> extends Supplier<T> {

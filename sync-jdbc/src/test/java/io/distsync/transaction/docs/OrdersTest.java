@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.data.jpa.test.autoconfigure.DataJpaTest;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
@@ -33,8 +34,14 @@ import org.springframework.test.context.transaction.TestTransaction;
         })
 @DataJpaTest
 @AutoConfigureSync
-@Import(Orders.class)
+@Import({Orders.class, WithoutEvents.Orders.class})
 class OrdersTest {
+
+    @Autowired
+    WithoutEvents.Orders plainOrders;
+
+    @Autowired
+    JdbcTemplate jdbc;
 
     @Autowired
     Orders orders;
@@ -69,6 +76,19 @@ class OrdersTest {
 
         assertThat(sync.fetchLatest(Stock.class).orElseThrow().value()).isEqualTo(new Stock(4));
         assertThat(sync.status().backend().name()).isEqualTo("local");
+    }
+
+    @Test
+    void rowRollsBackIfTheStockIsTooLow() {
+        TestTransaction.end();
+        stock.put(new Stock(5));
+
+        plainOrders.place("plain-1", 2);
+        assertThatThrownBy(() -> plainOrders.place("plain-2", 4)).hasMessage("out of stock");
+
+        assertThat(jdbc.queryForList("SELECT id FROM orders WHERE id LIKE 'plain-%'", String.class))
+                .containsExactly("plain-1");
+        assertThat(sync.fetchLatest(Stock.class).orElseThrow().value()).isEqualTo(new Stock(3));
     }
 
     @Test

@@ -29,6 +29,10 @@ class Shop {
     @SyncTopic("stock")
     record Stock(int available) {
 
+        Stock() {
+            this(0);
+        }
+
         Stock minus(int quantity) {
             if (quantity > available) {
                 throw new IllegalStateException("out of stock");

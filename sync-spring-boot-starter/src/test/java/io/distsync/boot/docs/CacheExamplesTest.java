@@ -6,24 +6,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.SyncService;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.cache.SyncCacheAutoConfiguration;
+import io.distsync.boot.docs.CacheExamplesTest.Example.CachingConfiguration;
+import io.distsync.boot.docs.CacheExamplesTest.Example.Catalog;
+import io.distsync.boot.docs.CacheExamplesTest.Example.Offer;
+import io.distsync.boot.docs.CacheExamplesTest.Example.OfferQuery;
+import io.distsync.boot.docs.CacheExamplesTest.Example.Offers;
+import io.distsync.boot.docs.CacheExamplesTest.Example.Product;
+import io.distsync.boot.docs.CacheExamplesTest.Example.ProductLookup;
 import io.distsync.cache.CacheOptions;
 import io.distsync.cache.SyncCache;
 import io.distsync.cache.SyncCaches;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Runs the examples of docs/recipes/caches.md. */
+/** Runs the examples of caches.md and cache-keys-and-values.md in docs/recipes. */
 class CacheExamplesTest {
 
     @AutoClose
@@ -31,12 +46,14 @@ class CacheExamplesTest {
 
     private final ProductRepository repository = new ProductRepository();
 
+    private final ApplicationContextRunner node = nodes.contexts()
+            .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
+            .withPropertyValues("sync.cache.enabled=true")
+            .withBean(ProductRepository.class, () -> repository)
+            .withUserConfiguration(CachingConfiguration.class, Catalog.class, ProductLookup.class, Offers.class);
+
     @Test
     void annotationsCacheAndEvict() {
-        ApplicationContextRunner node = nodes.contexts()
-                .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class, SyncCacheAutoConfiguration.class))
-                .withPropertyValues("sync.cache.enabled=true")
-                .withBean(Catalog.class, repository);
         node.run(context -> {
             Catalog catalog = context.getBean(Catalog.class);
             Product first = catalog.find(1).orElseThrow();
@@ -46,6 +63,40 @@ class CacheExamplesTest {
             node.run(other -> other.getBean(Catalog.class).save(new Product(1, "green tea")));
             eventually().untilAsserted(() -> assertThat(catalog.find(1)).contains(new Product(1, "green tea")));
         });
+    }
+
+    @Test
+    void injectedCachesLoadOnceAndEvictOnAllNodes() {
+        node.run(context -> {
+            ProductLookup lookup = context.getBean(ProductLookup.class);
+            assertThat(lookup.find(1)).contains(new Product(1, "tea"));
+            assertThat(lookup.find(1)).contains(new Product(1, "tea"));
+            assertThat(repository.queries).isEqualTo(1);
+            assertThat(lookup.find(2)).isEmpty();
+
+            node.run(other -> other.getBean(ProductLookup.class).save(new Product(1, "green tea")));
+            eventually().untilAsserted(() -> assertThat(lookup.find(1)).contains(new Product(1, "green tea")));
+        });
+    }
+
+    @Test
+    void equalRecordsAreOneKeyAndEachCallerReceivesItsOwnList() {
+        node.run(context -> {
+            Offers offers = context.getBean(Offers.class);
+            List<Offer> first = offers.find(new OfferQuery("tea", 1));
+            first.clear();
+
+            assertThat(offers.find(new OfferQuery("tea", 1))).containsExactly(new Offer("tea", 100));
+            assertThat(offers.find(new OfferQuery("tea", 1))).isNotSameAs(offers.find(new OfferQuery("tea", 1)));
+            assertThat(cachedOffers(context, new OfferQuery("tea", 1))).isNotNull();
+
+            offers.changed(new OfferQuery("tea", 1));
+            assertThat(cachedOffers(context, new OfferQuery("tea", 1))).isNull();
+        });
+    }
+
+    private static Cache.@Nullable ValueWrapper cachedOffers(ApplicationContext context, OfferQuery query) {
+        return context.getBean(CacheManager.class).getCache("offers").get(query);
     }
 
     @Test
@@ -73,25 +124,75 @@ class CacheExamplesTest {
         }
     }
 
-    record Product(long id, String name) {}
+    /** In an interface, the classes of the pages need no modifier. */
+    interface Example {
 
-    @EnableCaching
-    static class Catalog {
-        private final ProductRepository repository;
+        record Product(long id, String name) {}
 
-        Catalog(ProductRepository repository) {
-            this.repository = repository;
+        @Configuration
+        @EnableCaching
+        class CachingConfiguration {}
+
+        @Service
+        class Catalog {
+
+            private final ProductRepository repository;
+
+            Catalog(ProductRepository repository) {
+                this.repository = repository;
+            }
+
+            @Cacheable("products")
+            public Optional<Product> find(long id) {
+                return repository.findById(id);
+            }
+
+            @Transactional
+            @CacheEvict(cacheNames = "products", key = "#product.id")
+            public void save(Product product) {
+                repository.save(product);
+            }
         }
 
-        @Cacheable("products")
-        public Optional<Product> find(long id) {
-            return repository.findById(id);
+        @Service
+        class ProductLookup {
+
+            private final ProductRepository repository;
+            private final SyncCache<Long, Product> cache;
+
+            ProductLookup(ProductRepository repository, SyncCaches caches) {
+                CacheOptions options = CacheOptions.defaults().withTimeToLive(Duration.ofMinutes(30));
+                this.repository = repository;
+                this.cache = caches.cache("product-lookup", Product.class, options);
+            }
+
+            Optional<Product> find(long id) {
+                Product product = cache.get(id, key -> repository.findById(key).orElse(null));
+                return Optional.ofNullable(product);
+            }
+
+            void save(Product product) {
+                repository.save(product);
+                cache.evict(product.id());
+            }
         }
 
-        @Transactional
-        @CacheEvict(cacheNames = "products", key = "#product.id")
-        public void save(Product product) {
-            repository.save(product);
+        record OfferQuery(String item, int page) {}
+
+        record Offer(String item, long cents) {}
+
+        @Service
+        class Offers {
+
+            @Cacheable("offers")
+            public List<Offer> find(OfferQuery query) {
+                List<Offer> offers = new ArrayList<>();
+                offers.add(new Offer(query.item(), 100)); // stands for a database query
+                return offers;
+            }
+
+            @CacheEvict("offers")
+            public void changed(OfferQuery query) {}
         }
     }
 

@@ -2,6 +2,7 @@ package io.distsync.boot.docs;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.SyncService;
 import io.distsync.boot.ConfigFiles;
@@ -11,6 +12,7 @@ import io.distsync.boot.autoconfigure.config.SyncConfigAutoConfiguration;
 import io.distsync.config.ConfigChange;
 import io.distsync.config.ConfigResult;
 import io.distsync.config.ConfigSnapshot;
+import io.distsync.config.InvalidConfigException;
 import io.distsync.config.LiveConfig;
 import io.distsync.config.SyncConfig;
 import io.distsync.testsupport.redis.RedisServer;
@@ -57,6 +59,19 @@ class ConfigurationExamplesTest {
         }
     }
 
+    @Component
+    record PoolAdmin(SyncConfig config) {
+
+        boolean resize(int connections) {
+            ConfigChange change = ConfigChange.of(config.read("default"))
+                    .set("pool.max-connections", String.valueOf(connections))
+                    .author("operations")
+                    .reason("seasonal load");
+            ConfigResult result = config.write(change);
+            return result.isApplied();
+        }
+    }
+
     @ImportAutoConfiguration({
         DataRedisAutoConfiguration.class,
         SyncAutoConfiguration.class,
@@ -72,22 +87,29 @@ class ConfigurationExamplesTest {
                 ConfigurableApplicationContext other = start(redis)) {
             SyncConfig config = context.getBean(SyncConfig.class);
             List<Integer> limits = new CopyOnWriteArrayList<>();
-            other.getBean(Admission.class).pool().onChange(pool -> limits.add(pool.maxConnections()));
+            LiveProperties<PoolProperties> pool = other.getBean(Admission.class).pool();
+            pool.onChange(properties -> limits.add(properties.maxConnections()));
 
-            ConfigResult result = config.write(ConfigChange.of(config.read("default"))
-                    .set("pool.max-connections", "50")
-                    .author("operations")
-                    .reason("seasonal load"));
+            PoolAdmin admin = context.getBean(PoolAdmin.class);
+            assertThat(admin.resize(50)).isTrue();
+            assertThatThrownBy(() -> admin.resize(0)).isInstanceOf(InvalidConfigException.class);
 
             Map<String, String> values = ConfigFiles.parse("pool.yaml", Files.readAllBytes(file));
             config.write(ConfigChange.of(config.read("default")).clear().setAll(values));
 
             config.write(ConfigChange.of(config.read("default")).rollBackTo(1));
 
-            assertThat(result.isApplied()).isTrue();
             eventually().until(() -> limits.equals(List.of(10, 50, 5, 50)));
             assertThat(other.getBean(Admission.class).admits(49)).isTrue();
         }
+    }
+
+    @Test
+    void fixedPropertiesNeedNoContext() {
+        Admission admission = new Admission(LiveProperties.of(new PoolProperties(2)));
+
+        assertThat(admission.admits(1)).isTrue();
+        assertThat(admission.admits(2)).isFalse();
     }
 
     @Test
@@ -110,7 +132,7 @@ class ConfigurationExamplesTest {
     }
 
     private static ConfigurableApplicationContext start(RedisServer redis) {
-        return new SpringApplicationBuilder(Application.class, Admission.class)
+        return new SpringApplicationBuilder(Application.class, Admission.class, PoolAdmin.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .run(

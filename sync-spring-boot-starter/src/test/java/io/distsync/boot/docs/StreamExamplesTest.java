@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
+import io.distsync.SyncTopic;
 import io.distsync.Versioned;
 import io.distsync.boot.SyncFlux;
+import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.docs.StreamExamplesTest.Example.Sale;
+import io.distsync.boot.docs.StreamExamplesTest.Example.SalesConfiguration;
+import io.distsync.boot.docs.StreamExamplesTest.Example.Till;
 import io.distsync.event.EventStore;
 import io.distsync.event.EventTypes;
 import io.distsync.event.Expected;
@@ -21,6 +26,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.stereotype.Service;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -31,7 +40,37 @@ class StreamExamplesTest {
     @AutoClose
     private final ExampleNodes nodes = new ExampleNodes();
 
-    record Sale(String item, long cents) {}
+    /** In an interface, the classes of the page need no modifier. */
+    interface Example {
+
+        record Sale(String item, long cents) {}
+
+        @Configuration
+        class SalesConfiguration {
+
+            @Bean
+            EventStore<Sale> saleEvents(SyncService sync) {
+                return EventStore.open(sync, "sales", EventTypes.of(Sale.class).with("sale", Sale.class));
+            }
+        }
+
+        @Service
+        record Till(EventStore<Sale> store) {
+
+            void sell(String order, Sale sale) {
+                store.append(order, Expected.any(), List.of(sale));
+            }
+
+            Flux<Long> revenue() {
+                Flux<RecordedEvent<Sale>> events = SyncFlux.events(store, Version.ABSENT);
+                Flux<Sale> sales = events.map(RecordedEvent::data);
+                return sales.map(Sale::cents).scan(Long::sum);
+            }
+        }
+    }
+
+    @SyncTopic("campaign")
+    record Campaign(String name) {}
 
     private final SyncService service = nodes.node();
     private final EventStore<Sale> store =
@@ -89,10 +128,16 @@ class StreamExamplesTest {
     }
 
     @Test
-    void runningTotal() {
-        Flux<Long> revenue = sales.map(Sale::cents).scan(Long::sum);
+    void tillEmitsTheRunningTotalOfAllNodes() {
+        nodes.contexts()
+                .withConfiguration(AutoConfigurations.of(SyncAutoConfiguration.class))
+                .withUserConfiguration(SalesConfiguration.class, Till.class)
+                .run(context -> {
+                    Till till = context.getBean(Till.class);
+                    till.sell("order-3", new Sale("tea", 1));
 
-        assertThat(all(revenue)).containsExactly(100L, 300L, 600L, 1_300L);
+                    assertThat(all(till.revenue().take(5))).containsExactly(100L, 300L, 600L, 1_300L, 1_301L);
+                });
     }
 
     @Test
@@ -109,13 +154,13 @@ class StreamExamplesTest {
 
     @Test
     void joinWithState() {
-        nodes.node().send(AppState.class, new AppState(0, "summer"));
-        try (DistributedSync<AppState> state = service.sync(AppState.class)) {
+        nodes.node().send(Campaign.class, new Campaign("summer"));
+        try (DistributedSync<Campaign> campaign = service.sync(Campaign.class)) {
             Flux<Long> revenue = sales.map(Sale::cents).scan(Long::sum);
 
-            Flux<AppState> states = SyncFlux.states(state).map(Versioned::value);
+            Flux<Campaign> campaigns = SyncFlux.states(campaign).map(Versioned::value);
             Flux<String> headlines =
-                    Flux.combineLatest(states, revenue, (latest, total) -> latest.note() + ": " + total);
+                    Flux.combineLatest(campaigns, revenue, (latest, total) -> latest.name() + ": " + total);
 
             assertThat(headlines.hasElement("summer: 1300").block(BOUND)).isTrue();
         }
