@@ -7,6 +7,7 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.Versioned;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.docs.PriceListener.Price;
 import io.distsync.testsupport.kafka.EmbeddedKafka;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
@@ -28,18 +29,22 @@ import org.springframework.kafka.annotation.KafkaListener;
 @FullBuildTest
 class KafkaListenerExampleTest {
 
-    record Price(int cents) {}
-
-    /** An index whose updates fail more often than Spring Kafka repeats a record by default. */
-    static class PriceIndex {
+    /** A listener whose handler fails more often than Spring Kafka repeats a record by default. */
+    static class PriceIndex extends PriceListener {
 
         final Map<String, Price> prices = new ConcurrentHashMap<>();
         private final AtomicInteger attempts = new AtomicInteger();
 
-        void update(String key, Versioned<Price> state) {
+        PriceIndex(SyncService service) {
+            super(service);
+        }
+
+        @Override
+        void handle(String key, Versioned<Price> state) {
             if (attempts.incrementAndGet() <= 11) {
                 throw new IllegalStateException("the index is unavailable");
             }
+            super.handle(key, state);
             prices.compute(key, (same, old) -> state.present() ? state.value() : null);
         }
     }
@@ -49,7 +54,7 @@ class KafkaListenerExampleTest {
 
         final List<Long> offsets = new CopyOnWriteArrayList<>();
 
-        @KafkaListener(topics = "stream_prices", groupId = "broken", properties = "auto.offset.reset=earliest")
+        @KafkaListener(topics = "shop_x3A_stream_prices", groupId = "broken", properties = "auto.offset.reset=earliest")
         void on(ConsumerRecord<?, ?> record) {
             offsets.add(record.offset());
             throw new IllegalStateException("broken");
@@ -67,6 +72,7 @@ class KafkaListenerExampleTest {
                             SyncAutoConfiguration.class))
                     .withPropertyValues(
                             "sync.mode=kafka",
+                            "sync.prefix=shop:",
                             "sync.timeout=30s",
                             "spring.kafka.consumer.fetch-max-wait=50ms",
                             "sync.kafka.topics=prices",
@@ -74,7 +80,6 @@ class KafkaListenerExampleTest {
                             "spring.data.redis.port=" + redis.port(),
                             "spring.kafka.bootstrap-servers=" + kafka.bootstrapServers())
                     .withBean(PriceIndex.class)
-                    .withBean(PriceListener.class)
                     .withBean(BrokenListener.class)
                     .run(context -> {
                         Map<String, Price> index = context.getBean(PriceIndex.class).prices;

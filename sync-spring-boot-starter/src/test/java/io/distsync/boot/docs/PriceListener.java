@@ -2,22 +2,37 @@ package io.distsync.boot.docs;
 
 import io.distsync.SyncService;
 import io.distsync.Topic;
-import io.distsync.boot.docs.KafkaListenerExampleTest.Price;
-import io.distsync.boot.docs.KafkaListenerExampleTest.PriceIndex;
+import io.distsync.Versioned;
 import io.distsync.boot.kafka.LatestStates;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.stereotype.Component;
 
+@Component
 class PriceListener {
 
-    private final LatestStates<Price> prices;
+    record Price(int cents) {}
 
-    PriceListener(SyncService sync, PriceIndex index) {
-        prices = LatestStates.of(sync.map(Topic.of("prices", Price.class)), index::update);
+    private static final Logger log = LoggerFactory.getLogger(PriceListener.class);
+
+    private final LatestStates<Price> latest;
+
+    PriceListener(SyncService service) {
+        latest = LatestStates.of(service.map(Topic.of("prices", Price.class)), this::handle);
     }
 
-    @KafkaListener(topics = "stream_prices", groupId = "search", properties = "auto.offset.reset=earliest")
+    @KafkaListener(topics = "shop_x3A_stream_prices", groupId = "search", properties = "auto.offset.reset=earliest")
     void on(ConsumerRecord<?, ?> record) {
-        prices.accept(record);
+        latest.accept(record);
+    }
+
+    void handle(String product, Versioned<Price> state) {
+        if (state.present()) {
+            log.info("{} costs {} cents", product, state.value().cents());
+        } else {
+            log.info("{} was deleted or has expired", product);
+        }
     }
 }
