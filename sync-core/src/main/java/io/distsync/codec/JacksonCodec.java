@@ -26,6 +26,36 @@ import tools.jackson.databind.json.JsonMapper;
  * <li>It throws in any collection if the added element has the key of the removed one. A key is the first property, an id or a text, if it differs in all elements.
  * <li>It also throws if it swaps the element with another object, because two changes in place look the same.
  * </ul>
+ *
+ * <p>An element loses its unknown properties if an update changes it and also moves it from the first to the last
+ * place, because the list seems to slide. Any object loses them when it is replaced by an object of another subtype.
+ *
+ * <p>A missing constructor parameter comes from the object at the same place in the topic's initial value, if that
+ * object has the same class and its getter does not throw. Jackson prefers a public constructor with parameters to
+ * setters. The property {@code taken} of a getter {@code isTaken()} also reaches a constructor parameter or a builder
+ * method named {@code isTaken}, as Lombok generates them. An enum that gains a {@code toString()} or a code still reads
+ * its stored names.
+ *
+ * <p>The codec refuses a value that it cannot read back. These remedies add to those in the manual:
+ *
+ * <ul>
+ * <li>For an {@code Object} property of a library's class, store a record of your own, or give the mapper a mix-in with
+ * {@code @JsonTypeInfo} and {@code @JsonSubTypes}.
+ * <li>A class can be the key of a map if it has a {@code @JsonValue} method and a {@code @JsonCreator} for that text.
+ * <li>{@code @JsonBackReference} with {@code @JsonManagedReference} restores the reference from a child to its parent.
+ * <li>Copy the elements of an evicting {@code LinkedHashMap} or of a wrapped queue in the constructor, as for a sorted
+ * set. Copy them in the setter if no public constructor has parameters.
+ * <li>A JDK object such as a {@code Pattern} with flags needs a serializer and a deserializer, or {@code @JsonIgnore}.
+ * <li>Next to a {@code @JsonSerialize} of Jackson 2, an empty one of Jackson 3 keeps the stored form.
+ * </ul>
+ *
+ * <p>An untyped whole number is read as the smallest of {@code Integer}, {@code Long} and {@code BigInteger}. Any other
+ * untyped number is read as a {@code Double}, and is refused if it has too many digits for that. A {@code @Transient}
+ * field with a getter is stored. The mapper's rules for finding properties apply, but its views do not.
+ *
+ * <p>Jackson 3.0 rejects these values, or stores them differently than later releases: a {@code @JsonUnwrapped}
+ * property, a {@code Date} after the year 9999, a polymorphic value that is declared with an unbounded wildcard, and a
+ * collection with {@code @JsonTypeInfo(use = NONE)}.
  */
 public final class JacksonCodec implements Codec {
 

@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  * <p>A version is also a position in the log, meaning "after this change". As a position, {@link #ABSENT} means "before
  * the first change".
  *
+ * <p>In the JSON of a web response, the starter adds the field {@code text} with the result of {@link #toString()}. A
+ * version inside a stored value has only the numbers.
+ *
  * @param epoch identifies a history; increases whenever the store loses or rewinds the history
  * @param revision the position in the topic's log; increases by one with each effective mutation
  * @param link the hash of the previous link, the epoch, the revision and the request id

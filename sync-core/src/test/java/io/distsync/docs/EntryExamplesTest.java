@@ -2,17 +2,17 @@ package io.distsync.docs;
 
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.CasResult;
 import io.distsync.DistributedSync;
 import io.distsync.LeaseOptions;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
-import io.distsync.SyncTopic;
 import io.distsync.Topic;
 import io.distsync.Versioned;
+import io.distsync.error.AbsentStateException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,32 +27,11 @@ class EntryExamplesTest {
     private final ExampleCluster cluster = new ExampleCluster();
     private final SyncService service = cluster.node();
     private final List<Object> shown = new CopyOnWriteArrayList<>();
-
-    @SyncTopic("carts")
-    static class Cart {
-        public List<String> items = new ArrayList<>();
-
-        Cart add(String item) {
-            items.add(item);
-            return this;
-        }
-    }
+    private final List<Long> refusals = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void close() {
         cluster.close();
-    }
-
-    @Test
-    void cart() {
-        cluster.node().map(Topic.of(Cart.class)).update("ada", cart -> cart.add("tea"));
-
-        SyncMap<Cart> carts = service.map(Cart.class);
-        carts.update("ada", cart -> cart.add("milk"), LeaseOptions.ttl(Duration.ofDays(7)));
-        Cart current = carts.get("ada").map(Versioned::value).orElseGet(Cart::new);
-
-        assertThat(current.items).containsExactly("tea", "milk");
-        assertThat(cluster.stored(carts)).usingRecursiveComparison().isEqualTo(Map.of("ada", current));
     }
 
     @Test
@@ -64,49 +43,54 @@ class EntryExamplesTest {
         service.map(discounts).put(code, 10);
         service.map(statuses).put(id, "paid");
 
-        for (SyncService node : List.of(cluster.node(), service)) {
-            SyncMap<Integer> vouchers = node.map(discounts);
-            SyncMap<String> orders = node.map(statuses);
-
-            Integer discount = vouchers.asMap().remove(code); // null if it was already redeemed
-
-            Versioned<String> before = orders.getAndUpdate(id, status -> status.equals("paid") ? "shipping" : status);
-            boolean isMine = before.value().equals("paid");
-
-            shown.add(discount + " " + isMine);
-        }
+        claim(cluster.node(), code, id);
+        claim(service, code, id);
 
         assertThat(shown).containsExactly("10 true", "null false");
+        assertThatThrownBy(() -> claim(service, code, "unknown")).isInstanceOf(AbsentStateException.class);
+    }
+
+    private void claim(SyncService service, String code, String id) {
+        SyncMap<Integer> vouchers = service.map(Topic.of("vouchers", Integer.class));
+        Integer discount = vouchers.asMap().remove(code); // null if it was already redeemed
+
+        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
+        Versioned<String> before = orders.getAndUpdate(id, status -> status.equals("paid") ? "shipping" : status);
+        boolean isMine = before.value().equals("paid");
+
+        show(discount + " " + isMine);
     }
 
     @Test
     void session() {
-        SyncMap<String> remote = cluster.node().map(Topic.of("sessions", String.class));
-        remote.put("valid", "ada");
-        SyncMap<String> sessions = service.map(remote.topic());
+        String token = "valid";
 
-        for (String token : List.of("valid", "expired")) {
-            boolean isLoggedIn = sessions.expire(token, Duration.ofMinutes(30));
-            show(isLoggedIn);
-        }
+        SyncMap<String> sessions = service.map(Topic.of("sessions", String.class));
+        sessions.put(token, "ada", LeaseOptions.ttl(Duration.ofMinutes(30))); // At the login.
+        boolean isLoggedIn = sessions.expire(token, Duration.ofMinutes(30)); // In each later request.
 
-        assertThat(shown).containsExactly(true, false);
+        assertThat(isLoggedIn).isTrue();
+        assertThat(sessions.expire("expired", Duration.ofMinutes(30))).isFalse();
+        assertThat(sessions.updateIfPresent("expired", user -> "bob")).isEmpty();
         assertThat(cluster.stored(sessions)).containsOnlyKeys("valid");
     }
 
     @Test
     void room() {
-        SyncMap<Integer> rooms = service.map(Topic.of("rooms", Integer.class));
-        joinAndLeave(rooms);
+        SyncMap<Integer> rooms = cluster.node().map(Topic.of("rooms", Integer.class));
+        joinAndLeave();
         assertThat(cluster.stored(rooms)).isEmpty();
 
-        cluster.node().map(rooms.topic()).put("lobby", 1);
-        joinAndLeave(rooms);
+        rooms.put("lobby", 1);
+        joinAndLeave();
         assertThat(cluster.stored(rooms)).isEqualTo(Map.of("lobby", 1));
     }
 
-    private static void joinAndLeave(SyncMap<Integer> rooms) {
+    private void joinAndLeave() {
+        SyncMap<Integer> rooms = service.map(Topic.of("rooms", Integer.class));
+        // A member joins.
         rooms.compute("lobby", members -> Optional.of(members.orElse(0) + 1));
+        // A member leaves. The last member removes the room.
         rooms.compute("lobby", members -> members.map(count -> count - 1).filter(count -> count > 0));
     }
 
@@ -117,9 +101,9 @@ class EntryExamplesTest {
 
         SyncMap<Boolean> flags = service.map(Topic.of("flags", Boolean.class).withInitial(() -> false));
         DistributedSync<Boolean> newCheckout = flags.sync("new-checkout");
-        show(newCheckout.get() ? "new checkout" : "old checkout");
+        boolean isEnabled = newCheckout.get();
 
-        assertThat(shown).containsExactly("new checkout");
+        assertThat(isEnabled).isTrue();
         remote.remove("new-checkout");
         eventually().until(() -> !newCheckout.get());
     }
@@ -134,29 +118,34 @@ class EntryExamplesTest {
 
     private void order(SyncService service, String requestId, String orderId) {
         SyncMap<String> requests = service.map(Topic.of("requests", String.class));
-        CasResult<String> first = requests.putIfAbsent(requestId, orderId, LeaseOptions.ttl(Duration.ofDays(1)));
-        show((first.isCommitted() ? "created " : "already created ")
-                + first.current().value());
+        CasResult<String> result = requests.putIfAbsent(requestId, orderId, LeaseOptions.ttl(Duration.ofDays(1)));
+        boolean isFirst = result.isCommitted();
+        String storedOrderId = result.current().value();
+
+        show((isFirst ? "created " : "already created ") + storedOrderId);
     }
 
     @Test
     void rateLimit() {
         List<SyncService> nodes = List.of(service, cluster.node());
 
-        assertThat(IntStream.range(0, 15)
-                        .filter(i -> retryAfter(nodes.get(i % 2), "ada").isEmpty()))
-                .hasSize(10);
-        assertThat(retryAfter(service, "ada").orElseThrow()).isBetween(1L, 61L);
-        assertThat(retryAfter(service, "bob")).isEmpty();
+        IntStream.range(0, 15).forEach(i -> admit(nodes.get(i % 2), "ada"));
+        admit(service, "bob");
+
+        assertThat(refusals).hasSize(5).allMatch(seconds -> seconds >= 1 && seconds <= 61);
     }
 
-    private static Optional<Long> retryAfter(SyncService service, String user) {
+    private void admit(SyncService service, String user) {
         SyncMap<Long> calls = service.map(Topic.of("calls", Long.class).withInitial(() -> 0L));
         LeaseOptions window = LeaseOptions.ttlOnCreate(Duration.ofMinutes(1));
-        if (calls.update(user, count -> count + 1, window).value() <= 10) {
-            return Optional.empty();
+        if (calls.update(user, count -> count + 1, window).value() > 10) {
+            long seconds = calls.timeToLive(user).orElse(Duration.ZERO).toSeconds() + 1;
+            refuse(seconds);
         }
-        return Optional.of(calls.timeToLive(user).orElse(Duration.ZERO).toSeconds() + 1);
+    }
+
+    private void refuse(long seconds) {
+        refusals.add(seconds);
     }
 
     private void show(Object text) {

@@ -3,7 +3,9 @@ package io.distsync.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.distsync.backend.PayloadFormat;
 import io.distsync.codec.Codec;
 import io.distsync.error.UndecodableStateException;
@@ -11,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Verifies the table under "Changing a state type" in docs/state/types.md. */
+/** Verifies the tables under "Changing a state type" in docs/state/types.md. */
 class TypeChangesTest {
 
     record Original(int max) {}
@@ -31,6 +33,36 @@ class TypeChangesTest {
     enum MoreLevels {
         LOW,
         HIGH
+    }
+
+    enum Labeled {
+        @JsonProperty("LOW")
+        LOW;
+
+        @Override
+        public String toString() {
+            return "Low priority";
+        }
+    }
+
+    enum Coded {
+        LOW;
+
+        @JsonValue
+        String code() {
+            return "L";
+        }
+    }
+
+    enum Recoded {
+        @JsonProperty("L")
+        @JsonAlias("L")
+        LOW;
+
+        @JsonValue
+        String code() {
+            return "lo";
+        }
     }
 
     record Old(Level level) {}
@@ -79,6 +111,23 @@ class TypeChangesTest {
         assertThat(read(Old.class, text(format.encode(new New(MoreLevels.LOW)))))
                 .isEqualTo(new Old(Level.LOW));
         assertUndecodable(Old.class, text(format.encode(new New(MoreLevels.HIGH))));
+    }
+
+    @Test
+    void annotatedConstantKeepsItsStoredTextDespiteAToString() {
+        assertThat(read(Level.class, text(format(Labeled.class).encode(Labeled.LOW))))
+                .isEqualTo(Level.LOW);
+    }
+
+    @Test
+    void codeOfAnEnumIsUndecodableToOldNodesWhileNewNodesReadTheName() {
+        assertUndecodable(Level.class, text(format(Coded.class).encode(Coded.LOW)));
+        assertThat(read(Coded.class, "\"LOW\"")).isEqualTo(Coded.LOW);
+    }
+
+    @Test
+    void changedCodeIsUndecodableDespiteAnnotations() {
+        assertUndecodable(Recoded.class, text(format(Coded.class).encode(Coded.LOW)));
     }
 
     private static <T> PayloadFormat<T> format(Class<T> type) {

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * service's threads, without the request and its security context. They should capture the user in the controller, and return the
  * same result for the same arguments. If a function throws, the stream ends with the status {@code FAILED}.
  *
+ * <p>If a servlet filter splits one write of the response into several, the stream ends when the browser reads more
+ * slowly than the node writes. Exclude streams from such a filter.
+ *
  * @param <T> the type of the values that the browser receives
  */
 public final class SyncStream<T> {

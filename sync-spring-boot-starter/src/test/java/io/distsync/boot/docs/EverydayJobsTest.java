@@ -12,6 +12,8 @@ import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Selection;
 import io.distsync.backend.local.LocalSyncBackend;
+import io.distsync.boot.docs.PriceLoader.PriceTable;
+import io.distsync.boot.docs.PriceLoader.PricesChanged;
 import io.distsync.error.UndecodableStateException;
 import io.distsync.internal.backend.SimulatedConnection;
 import io.distsync.lock.SyncLocks;
@@ -31,18 +33,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.context.event.EventListener;
 import org.springframework.integration.metadata.SimpleMetadataStore;
 import org.springframework.integration.selector.MetadataStoreSelector;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.messaging.support.GenericMessage;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
-import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Runs the examples in docs/state/concurrent-map.md on two nodes. */
@@ -71,14 +69,14 @@ class EverydayJobsTest {
     }
 
     @Test
-    void concurrentMap() {
-        other.map(Topic.of("visits", Long.class)).put("/home", 1L);
+    void visitsOfAllNodesAddUp() {
+        PageVisits remote = new PageVisits(other);
+        remote.count("/home");
 
-        ConcurrentMap<String, Long> visits =
-                service.map(Topic.of("visits", Long.class)).asMap();
-        visits.merge("/home", 1L, Long::sum);
+        new PageVisits(service).count("/home");
 
-        assertThat(visits).isEqualTo(Map.of("/home", 2L));
+        assertThat(remote.visitsOf("/home")).isEqualTo(2);
+        assertThat(remote.visitsOf("/about")).isZero();
     }
 
     static final class Basket {
@@ -123,36 +121,6 @@ class EverydayJobsTest {
                 .toList();
 
         assertThat(accepted).hasSize(50).doesNotHaveDuplicates();
-    }
-
-    record PricesChanged() {}
-
-    interface PriceTable {
-        Map<String, Integer> findAll();
-    }
-
-    static class PriceLoader {
-
-        private final SyncMap<Integer> prices;
-        private final SyncLocks locks;
-        private final PriceTable table;
-
-        PriceLoader(SyncService service, SyncLocks locks, PriceTable table) {
-            this.prices = service.map(PRICES);
-            this.locks = locks;
-            this.table = table;
-        }
-
-        @EventListener(ContextRefreshedEvent.class)
-        public void reload() {
-            locks.runWithLock("prices", Duration.ofMinutes(1), grant -> prices.replaceContents(table.findAll()));
-        }
-
-        @Async
-        @TransactionalEventListener(classes = PricesChanged.class, fallbackExecution = true)
-        public void reloadLater() {
-            reload();
-        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -201,7 +169,6 @@ class EverydayJobsTest {
     @Test
     void keysThatAreNoStrings() {
         Topic<String> topic = Topic.of("seats", String.class);
-
         ConcurrentMap<Long, String> seats =
                 service.map(topic).asMap(Long.class, LeaseOptions.ttl(Duration.ofMinutes(10)));
         seats.putIfAbsent(42L, "ada");
@@ -238,14 +205,14 @@ class EverydayJobsTest {
 
     @Test
     void waitForAJob() throws InterruptedException {
-        Topic<String> topic = Topic.of("jobs", String.class);
-        var written = other.map(topic).putAsync("export", "done");
+        SyncMap<String> jobs = other.map(Topic.of("jobs", String.class));
+        var written = jobs.putAsync("export", "done");
 
-        assertThat(awaitJob(service.map(topic), "export")).isTrue();
+        assertThat(awaitJob(service.map(jobs.topic()), "export")).isTrue();
         assertThat(written).succeedsWithin(BOUND);
     }
 
-    private static boolean awaitJob(SyncMap<String> jobs, String id) throws InterruptedException {
+    boolean awaitJob(SyncMap<String> jobs, String id) throws InterruptedException {
         try (DistributedSync<String> job = jobs.sync(id)) {
             return job.waitUntil("done"::equals, Duration.ofMinutes(1));
         }

@@ -3,100 +3,23 @@ package io.distsync.boot.docs;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.LeaseOptions;
-import io.distsync.MapReplica;
-import io.distsync.SyncMap;
-import io.distsync.SyncTopic;
 import io.distsync.backend.SyncBackend;
-import io.distsync.boot.LeaderOnly;
-import io.distsync.boot.SyncListener;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.PayloadApplicationEvent;
-import org.springframework.messaging.simp.SimpMessageSendingOperations;
 import org.springframework.messaging.simp.SimpMessagingTemplate;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
-import org.springframework.stereotype.Component;
 
 /** Runs the examples of docs/state/messages-and-timers.md on two nodes. */
 class MessagesAndTimersTest {
-
-    @Component
-    static class Announcements {
-
-        @SyncTopic("announcements")
-        record Announcement(String destination, String text) {}
-
-        private final SyncMap<Announcement> announcements;
-        private final SimpMessageSendingOperations browsers;
-
-        Announcements(SyncMap<Announcement> announcements, SimpMessageSendingOperations browsers) {
-            this.announcements = announcements;
-            this.browsers = browsers;
-        }
-
-        void send(String destination, String text) {
-            LeaseOptions lifetime = LeaseOptions.ttl(Duration.ofMinutes(1));
-            announcements.put(UUID.randomUUID().toString(), new Announcement(destination, text), lifetime);
-        }
-
-        @SyncListener(laterOnly = true)
-        void deliver(String id, @Nullable Announcement announcement) {
-            if (announcement != null) { // An expiry has no value.
-                browsers.convertAndSend(announcement.destination(), announcement.text());
-            }
-        }
-    }
-
-    @Component
-    static class TurnTimers {
-
-        @SyncTopic("turn-timers")
-        record Timer(Instant due) {}
-
-        record TurnExpired(String game) {}
-
-        private final SyncMap<Timer> timers;
-        private final MapReplica<Timer> replica;
-        private final ApplicationEventPublisher events;
-
-        TurnTimers(SyncMap<Timer> timers, ApplicationEventPublisher events) {
-            this.timers = timers;
-            this.replica = timers.replica();
-            this.events = events;
-        }
-
-        void start(String game, Duration delay) {
-            timers.put(game, new Timer(Instant.now().plus(delay)));
-        }
-
-        boolean cancel(String game) {
-            return timers.remove(game);
-        }
-
-        @Scheduled(fixedDelay = 200)
-        @LeaderOnly("turn-timers")
-        public void fireDueTimers() {
-            replica.asMap().forEach((game, timer) -> {
-                if (timer.due().isBefore(Instant.now()) && timers.asMap().remove(game, timer)) {
-                    events.publishEvent(new TurnExpired(game));
-                }
-            });
-        }
-    }
 
     @AutoClose
     private final ExampleNodes nodes = new ExampleNodes();

@@ -3,7 +3,6 @@ package io.distsync.boot.docs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.distsync.CasResult;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
@@ -11,6 +10,7 @@ import io.distsync.Versioned;
 import io.distsync.backend.Selection;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.docs.NoteController.Note;
 import io.distsync.version.Version;
 import java.math.BigDecimal;
 import java.util.function.Consumer;
@@ -31,9 +31,7 @@ import org.springframework.test.web.servlet.assertj.MvcTestResult;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
@@ -42,7 +40,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Runs the example in docs/state/editing.md, and edits as a script does. */
 class VersionExamplesTest {
 
-    private static final Topic<Note> NOTES = Topic.of("notes", Note.class);
+    private static final Topic<Note> NOTES = Topic.of(Note.class);
 
     private final ExampleNodes nodes = new ExampleNodes();
     private final SyncMap<Note> stored = nodes.node().map(NOTES);
@@ -54,46 +52,20 @@ class VersionExamplesTest {
                     WebMvcAutoConfiguration.class))
             .withPropertyValues("sync.timeout=60s")
             .withBean(SyncBackend.class, nodes::connect)
-            .withBean(
-                    NoteController.class, () -> new NoteController(nodes.node().map(NOTES)))
-            .withBean(
-                    ScriptController.class,
-                    () -> new ScriptController(nodes.node().map(NOTES)));
-
-    record Note(String content) {}
-
-    @RestController
-    record NoteController(SyncMap<Note> notes) {
-
-        @GetMapping("/notes/{id}")
-        ResponseEntity<Note> read(@PathVariable String id) {
-            return notes.get(id)
-                    .map(note ->
-                            ResponseEntity.ok().eTag(note.version().toString()).body(note.value()))
-                    .orElseGet(() -> ResponseEntity.notFound().build());
-        }
-
-        @PutMapping("/notes/{id}")
-        ResponseEntity<Note> save(
-                @PathVariable String id, @RequestHeader("If-Match") Version seen, @RequestBody Note note) {
-            CasResult<Note> result = notes.compareAndSet(id, seen, note);
-            return ResponseEntity.status(result.isCommitted() ? HttpStatus.OK : HttpStatus.PRECONDITION_FAILED)
-                    .eTag(result.current().version().toString())
-                    .body(result.current().value());
-        }
-    }
+            .withBean(NoteController.class)
+            .withBean(ScriptController.class);
 
     @RestController
     record ScriptController(SyncMap<Note> notes) {
 
-        @GetMapping("/versioned")
-        Versioned<Note> read() {
-            return notes.get("1").orElseThrow();
+        @GetMapping("/versioned-notes/{id}")
+        ResponseEntity<Versioned<Note>> readVersioned(@PathVariable String id) {
+            return ResponseEntity.of(notes.get(id));
         }
 
-        @PostMapping("/versioned")
-        boolean save(@RequestBody Versioned<Note> edited) {
-            return notes.compareAndSet("1", edited.version(), edited.value()).isCommitted();
+        @PostMapping("/versioned-notes/{id}")
+        boolean saveVersioned(@PathVariable String id, @RequestBody Versioned<Note> edited) {
+            return notes.compareAndSet(id, edited.version(), edited.value()).isCommitted();
         }
 
         @GetMapping("/link")
@@ -122,11 +94,34 @@ class VersionExamplesTest {
     }
 
     @Test
+    void absentCreatesANoteOnce() {
+        withClient(client -> {
+            assertThat(put(client, "*", "first")).hasStatus(HttpStatus.BAD_REQUEST);
+            assertThat(put(client, "absent", "first")).hasStatusOk();
+            assertThat(put(client, "absent", "second"))
+                    .hasStatus(HttpStatus.PRECONDITION_FAILED)
+                    .hasBodyTextEqualTo("{\"content\":\"first\"}");
+        });
+    }
+
+    @Test
+    void editOfADeletedNoteFailsWithoutABody() {
+        Version seen = stored.put("1", new Note("first")).version();
+        stored.remove("1");
+
+        withClient(client -> {
+            MvcTestResult result = put(client, seen.toString(), "second");
+            assertThat(result).hasStatus(HttpStatus.PRECONDITION_FAILED).hasBodyTextEqualTo("");
+        });
+    }
+
+    @Test
     void versionSurvivesAScriptThatRoundsItsLink() {
         stored.put("1", new Note("first"));
         withClient(client -> {
             for (int i = 0; i < 20; i++) {
                 ObjectNode note = read(client);
+                assertThat(note.propertyNames()).containsExactly("value", "version", "present");
                 ObjectNode version = note.withObject("version");
                 assertThat(version.propertyNames()).contains("epoch", "revision", "link", "text");
                 version.put("link", new BigDecimal(version.get("link").doubleValue()).toBigInteger());
@@ -200,13 +195,14 @@ class VersionExamplesTest {
     }
 
     private static ObjectNode read(MockMvcTester client) {
-        byte[] body = client.get().uri("/versioned").exchange().getResponse().getContentAsByteArray();
+        MvcTestResult result = client.get().uri("/versioned-notes/1").exchange();
+        byte[] body = result.getResponse().getContentAsByteArray();
         return (ObjectNode) JsonMapper.shared().readTree(body);
     }
 
     private static MvcTestResult post(MockMvcTester client, ObjectNode note) {
         return client.post()
-                .uri("/versioned")
+                .uri("/versioned-notes/1")
                 .contentType(MediaType.APPLICATION_JSON)
                 .content(note.toString())
                 .exchange();
