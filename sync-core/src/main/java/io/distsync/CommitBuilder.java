@@ -82,6 +82,7 @@ public final class CommitBuilder<V> {
     /**
      * Adds the delta to an entry that holds a decimal integer. An absent entry counts as the initial value, or else as 0. The commit is
      * rejected if the type cannot hold the sum, and refused with {@link IllegalArgumentException} if the type takes no numbers.
+     * The entry keeps its lease.
      */
     public CommitBuilder<V> add(String key, long delta) {
         return add(key, delta, LeaseOptions.keep());

@@ -24,7 +24,8 @@ public interface DistributedSync<T> extends AutoCloseable {
      * closed handle still returns the last known state.
      *
      * <p>The first read waits until the view has loaded, at most for the service's timeout. It does not wait on an event loop, or
-     * once the store has been unreachable for three seconds. It then logs a warning, and {@link #status()} is not current.
+     * once the store has been unreachable for three seconds. Until the view has loaded, such a read throws a transient
+     * {@link io.distsync.error.NotAppliedException}.
      *
      * <p>The first read under a lock asks the store, so it includes the writes of earlier holders.
      */
@@ -103,7 +104,7 @@ public interface DistributedSync<T> extends AutoCloseable {
      * Returns a publisher of the current state, if any, and of every later change. The stream completes when the handle
      * is closed. It fails with {@link io.distsync.error.SkippedChangesException} if neither the buffer nor the log
      * has the subscriber's next change. It fails with {@link io.distsync.error.UndecodableStateException} if a change cannot be
-     * decoded.
+     * decoded. Subscribing never waits for the view to load.
      */
     Flow.Publisher<Versioned<T>> publisher();
 

@@ -19,6 +19,7 @@ public interface MapListener<V> {
      *
      * <p>The entries include every change up to {@code head}, and the following changes start there. An entry can be
      * newer than the head, because a large snapshot is read in pages. Skip a change that is not newer than its entry.
+     * A listener that overrides this method has its own load of the map, so that its entries have their lease ids.
      *
      * <p>A listener that does not override this method, such as a lambda, receives each snapshot through {@link #onChanges}: a
      * write for each entry that is new to the listener, and an {@linkplain MapChange#removalInferred inferred} delete for each

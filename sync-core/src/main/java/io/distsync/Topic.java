@@ -119,9 +119,12 @@ public final class Topic<T> {
     }
 
     /**
-     * Returns a copy whose update functions may run on any thread, such as that of another caller. Concurrent updates then need fewer
-     * switches between threads. Use it only if each function of the topic depends on nothing but its argument and the values that it has
-     * captured. The option is not stored, so nodes may differ in it.
+     * Returns a copy whose update functions may run on any thread. Concurrent updates then need fewer switches between
+     * threads. Use it only if each function of the topic is fast, and depends on nothing but its argument and the
+     * values that it has captured. The option is not stored, so nodes may differ in it.
+     *
+     * <p>A function that can start at once runs on the calling thread, even in an asynchronous call. The functions that
+     * must first wait for a read, an earlier write or a turn share one thread, so a slow one also delays other keys.
      */
     public Topic<T> withFunctionsOnAnyThread() {
         return new Topic<>(name, type, initial, conflated, true, options, hasOwnRetention);

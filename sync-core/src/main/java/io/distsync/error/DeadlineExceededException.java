@@ -1,6 +1,9 @@
 package io.distsync.error;
 
-/** Thrown when the deadline passes and no attempt can have been applied. */
+/**
+ * Thrown when the deadline passes and no attempt can have been applied. The exception is transient, unless it reports
+ * the interrupt of a backup or a restore.
+ */
 public final class DeadlineExceededException extends NotAppliedException {
 
     private static final long serialVersionUID = 1L;

@@ -82,6 +82,7 @@ import java.lang.annotation.Target;
  * <p><b>Other annotations.</b> The next call waits for a returned stage, and for a call that {@code @Async} has moved to its executor. With
  * {@link LeaderOnly} or {@link EachShard}, each new term or shard first receives the current contents and the last 1,000 removals that this
  * node has seen. The node warns if it cannot deliver earlier removals, and if another aspect skips a call or returns before it.
+ * It cannot warn of an aspect that AspectJ has woven into the method.
  *
  * <p><b>Lifecycle.</b> Listeners start after all singletons are ready and before the web server accepts requests. They
  * stop after the web server has served its last request and before the service closes. Use {@link SyncListenerRegistry}
