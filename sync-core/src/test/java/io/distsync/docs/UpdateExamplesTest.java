@@ -22,14 +22,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the examples in docs/state/updates.md, the lambdas in listeners.md, and the first example in errors.md.
- * {@link DocumentationTest} checks that both copies match.
+ * Runs the fragments in docs/state/updates.md, and the lambdas in listeners.md. {@link DocumentationTest} checks that
+ * both copies match.
  */
 class UpdateExamplesTest {
 
@@ -54,6 +55,16 @@ class UpdateExamplesTest {
         }
     }
 
+    @SyncTopic("downloads")
+    record Stats(long count, String lastFile) {
+
+        Stats() {
+            this(0, "");
+        }
+    }
+
+    record Rule(String regex) {}
+
     record Room(List<String> members) {
 
         Room {
@@ -68,6 +79,38 @@ class UpdateExamplesTest {
     }
 
     static final Topic<Room> ROOM = Topic.of("room", Room.class).withInitial(() -> new Room(List.of()));
+
+    static final Topic<Long> VISITS = Topic.of("visits", Long.class).withInitial(() -> 0L);
+
+    @Test
+    void topicObjectDeclaresTheInitialValue() {
+        DistributedSync<Long> visits = service.sync(VISITS);
+
+        assertThat(visits.update(count -> count + 1).value()).isEqualTo(1);
+        assertThat(cluster.stored(VISITS)).contains(1L);
+    }
+
+    @Test
+    void serviceWritesAndReadsWithoutAHandle() {
+        service.optimisticUpdate(Stats.class, current -> new Stats(current.count() + 1, "report.pdf"));
+        service.send(Stats.class, new Stats());
+        Optional<Versioned<Stats>> stored = service.fetchLatest(Stats.class);
+
+        assertThat(stored.map(Versioned::value)).contains(new Stats());
+        assertThat(cluster.stored(Stats.class)).contains(new Stats());
+        assertThat(service.status().followedTopics()).isZero();
+    }
+
+    @Test
+    void lambdaReceivesTheRuleOfAnotherNode() {
+        DistributedSync<Rule> rule = service.sync(Topic.of("blocked_words", Rule.class));
+
+        Subscription subscription = rule.onChange(change -> show(change.value()));
+
+        cluster.node().send(rule.topic(), new Rule("spam"));
+        eventually().until(() -> shown.contains(new Rule("spam")));
+        subscription.close();
+    }
 
     @Test
     void topics() {
@@ -96,16 +139,17 @@ class UpdateExamplesTest {
 
     @Test
     void compareAndSet() {
-        Versioned<AppState> seen = service.send(AppState.class, new AppState(1, "seen"));
+        DistributedSync<Stats> stats = service.sync(Stats.class);
+        stats.put(new Stats(1, "seen.pdf"));
 
-        CasResult<AppState> result = service.compareAndSet(AppState.class, seen.version(), new AppState(2, "edited"));
+        Versioned<Stats> seen = stats.versioned();
+        CasResult<Stats> result = service.compareAndSet(Stats.class, seen.version(), new Stats(100, "edited.pdf"));
         if (!result.isCommitted()) {
-            show(result.current()); // the conflicting state; may be absent
+            show(result.current()); // the state that another caller has written
         }
 
-        assertThat(result.isCommitted()).isTrue();
-        assertThat(result.current().value().counter()).isEqualTo(2);
-        assertThat(cluster.stored(AppState.class)).contains(new AppState(2, "edited"));
+        assertThat(shown).isEmpty();
+        assertThat(cluster.stored(Stats.class)).contains(new Stats(100, "edited.pdf"));
     }
 
     @Test
@@ -115,12 +159,10 @@ class UpdateExamplesTest {
             assertThat(state.get()).isEqualTo(new AppState(7, "stored"));
         }
 
-        try (DistributedSync<AppState> state = service.sync(AppState.class)) {
-            AppState now = state.get();
-            FeedStatus status = state.status();
-            if (status instanceof FeedStatus.Stale stale) {
-                show(now + ", stale since " + stale.since());
-            }
+        DistributedSync<Stats> stats = service.sync(Stats.class);
+        assertThat(stats.get()).isEqualTo(new Stats());
+        if (stats.status() instanceof FeedStatus.Stale stale) {
+            show("The count may be outdated since " + stale.since());
         }
 
         assertThat(shown).isEmpty();

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +34,9 @@ class MapExamplesTest {
 
     private final ExampleCluster cluster = new ExampleCluster();
     private final SyncService service = cluster.node();
+    private final SyncMap<Long> accounts =
+            service.map(Topic.of("accounts", Long.class).withInitial(() -> 0L));
+    private final SyncMap<Long> onOtherNode = cluster.node().map(accounts.topic());
     private final List<Object> shown = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
@@ -44,7 +46,6 @@ class MapExamplesTest {
 
     @Test
     void maps() {
-        SyncMap<Long> accounts = service.map(Topic.of("accounts", Long.class));
         accounts.put("alice", 100L);
         accounts.put("bob", 0L);
         accounts.update("bob", balance -> balance + 5);
@@ -85,16 +86,15 @@ class MapExamplesTest {
 
     @Test
     void fences() {
-        SyncMap<String> documents = service.map(Topic.of("documents", String.class));
         LockGrant grant = cluster.node(SyncLocks::using)
-                .tryLock("report", Duration.ofSeconds(20))
+                .tryLock("alice", Duration.ofSeconds(20))
                 .orElseThrow();
 
-        CommitOutcome<String> written =
-                documents.commit(commit -> commit.fence(grant.fence()).put("report", "v2"));
+        CommitOutcome<Long> written =
+                accounts.commit(commit -> commit.fence(grant.fence()).put("alice", 50L));
 
         assertThat(written.isCommitted()).isTrue();
-        assertThat(cluster.stored(documents)).containsEntry("report", "v2");
+        assertThat(cluster.stored(accounts)).containsEntry("alice", 50L);
         grant.close();
     }
 
@@ -103,9 +103,11 @@ class MapExamplesTest {
         SyncMap<String> instances = service.map(Topic.of("instances", String.class));
 
         instances.put("node-1", "10.0.0.1:8080", LeaseOptions.lease("node-1#1", Duration.ofSeconds(10)));
+
+        // Repeat this every few seconds.
         List<Lease> gone = instances.keepAlive(List.of(new Lease("instances", "node-1", "node-1#1")));
         if (!gone.isEmpty()) {
-            instances.put("node-1", "10.0.0.1:8080", LeaseOptions.lease("node-1#2", Duration.ofSeconds(10)));
+            show("The entry has expired. Put it again with a new lease id.");
         }
 
         assertThat(gone).isEmpty();
@@ -113,17 +115,16 @@ class MapExamplesTest {
     }
 
     @Test
-    void pages() {
-        SyncMap<String> instances = service.map(Topic.of("instances", String.class));
-        cluster.node().map(instances.topic()).put("eu/1", "10.0.0.1:8080");
-        cluster.node().map(instances.topic()).put("us/1", "10.1.0.1:8080");
+    void nextPageStartsAfterTheLastKey() {
+        onOtherNode.putAll(Map.of("eu/ann", 1L, "eu/bob", 2L, "eu/eve", 3L, "us/joe", 4L));
 
-        MapPage<String> page = instances.read(Selection.first("eu/", 100));
-        for (MapEntry<String> entry : page.entries()) {
-            show(entry.key() + " = " + entry.value());
+        MapPage<Long> page = accounts.read(Selection.first("eu/", 2));
+        if (page.more()) {
+            String lastKey = page.entries().get(page.entries().size() - 1).key();
+            page = accounts.read(new Selection.Range("eu/", lastKey, 2, Selection.Order.ASCENDING));
         }
 
-        assertThat(shown).containsExactly("eu/1 = 10.0.0.1:8080");
+        assertThat(page.entries()).extracting(MapEntry::key).containsExactly("eu/eve");
     }
 
     @Test
@@ -153,45 +154,47 @@ class MapExamplesTest {
 
     @Test
     void onChangeDeliversTheEntriesAndThenTheChangesUntilItIsClosed() {
-        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
-        orders.put("earlier", "ordered");
+        accounts.put("earlier", 1L);
 
-        Subscription all = orders.onChange(changes -> changes.forEach(change -> show(change.key())));
+        Subscription subscription = accounts.onChange(changes -> {
+            for (MapChange<Long> change : changes) {
+                Versioned<Long> entry = change.versioned();
+                show(change.key() + (entry.present() ? " has " + entry.value() : " was removed"));
+            }
+        });
 
-        cluster.node().map(orders.topic()).put("later", "ordered");
-        eventually().until(() -> shown.contains("later"));
-        all.close();
-        assertThat(shown).containsExactly("earlier", "later");
+        eventually().until(() -> !shown.isEmpty());
+        onOtherNode.remove("earlier");
+        eventually().until(() -> shown.size() > 1);
+        subscription.close();
+        assertThat(shown).containsExactly("earlier has 1", "earlier was removed");
         assertThat(service.status().followedTopics()).isZero();
     }
 
     @Test
     void followingFromTheHeadSkipsEarlierChanges() {
-        SyncMap<String> orders = service.map(Topic.of("orders", String.class));
-        orders.put("earlier", "ordered");
+        accounts.put("earlier", 1L);
 
-        Version head = orders.read(Selection.none()).head();
+        Version head = accounts.read(Selection.none()).head();
         Subscription subscription =
-                orders.follow(Scope.log(), head, changes -> changes.forEach(change -> show(change.key())));
+                accounts.follow(Scope.log(), head, changes -> changes.forEach(change -> show(change.key())));
 
-        cluster.node().map(orders.topic()).put("later", "ordered");
+        onOtherNode.put("later", 2L);
         eventually().until(() -> shown.contains("later"));
         subscription.close();
         assertThat(shown).containsExactly("later");
     }
 
     @Test
-    void replicas() {
-        SyncMap<String> instances = service.map(Topic.of("instances", String.class));
-        cluster.node().map(instances.topic()).put("node-1", "10.0.0.1:8080");
+    void replicaShowsTheEntriesOfAnotherNode() {
+        onOtherNode.put("alice", 100L);
 
-        try (MapReplica<String> replica = instances.replica()) {
-            Optional<Versioned<String>> known = replica.get("node-1");
-            known.ifPresent(instance -> show(instance.value()));
-            show(replica.size() + " entries at " + replica.version());
-        }
+        MapReplica<Long> replica = accounts.replica();
+        long balance = replica.get("alice").map(Versioned::value).orElse(0L);
 
-        assertThat(shown).hasSize(2).startsWith("10.0.0.1:8080");
+        assertThat(balance).isEqualTo(100);
+        assertThat(replica.get("bob")).isEmpty();
+        replica.close();
     }
 
     private void show(Object value) {

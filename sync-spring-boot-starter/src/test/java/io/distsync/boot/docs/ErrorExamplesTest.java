@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.distsync.DistributedSync;
 import io.distsync.SyncService;
-import io.distsync.Topic;
+import io.distsync.SyncTopic;
 import io.distsync.Versioned;
 import io.distsync.backend.SyncBackend;
 import io.distsync.boot.TransientFailures;
 import io.distsync.boot.autoconfigure.SilentBackend;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
+import io.distsync.boot.docs.Votes.Tally;
 import io.distsync.error.BackendUnavailableException;
 import io.distsync.error.DeadlineExceededException;
 import io.distsync.error.OutcomeUnknownException;
@@ -29,12 +30,12 @@ import io.github.resilience4j.retry.RetryConfig;
 import io.github.resilience4j.timelimiter.TimeLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.junit.jupiter.api.AfterEach;
@@ -123,40 +124,55 @@ class ErrorExamplesTest {
                 .isEqualTo(1);
     }
 
-    record Orders(Set<String> ids) {
+    @Test
+    void exceptionTellsWhetherTheVoteWasCounted() {
+        Votes votes = new Votes(service.sync(Tally.class));
+        assertThat(votes.vote()).isEqualTo("Your vote was counted.");
 
-        boolean has(String id) {
-            return ids.contains(id);
+        store.refuse(() -> new RejectedException("permission denied"));
+        assertThat(votes.vote()).isEqualTo("Your vote was not counted.");
+        store.refuse(null);
+        store.loseReplies(ErrorExamplesTest::noReply);
+        assertThat(votes.vote()).startsWith("Your vote may have been counted.");
+
+        assertThat(nodes.node().sync(Tally.class).get().count()).isEqualTo(2);
+    }
+
+    @SyncTopic("voters")
+    record Voters(Set<String> users) {
+
+        Voters() {
+            this(Set.of());
         }
 
-        Orders with(String id) {
-            return new Orders(Stream.concat(ids.stream(), Stream.of(id)).collect(Collectors.toUnmodifiableSet()));
+        Voters with(String user) {
+            Set<String> all = new HashSet<>(users);
+            all.add(user);
+            return new Voters(all);
         }
     }
 
-    private final DistributedSync<Orders> orders =
-            service.sync(Topic.of("orders", Orders.class).withInitial(() -> new Orders(Set.of())));
+    int vote(DistributedSync<Voters> voters, String user) {
+        return voters.update(current -> current.with(user)).value().users().size();
+    }
 
     private final Retry evenIfUnknown = Retry.of(
-            "orders",
+            "voters",
             RetryConfig.custom()
                     .maxAttempts(4)
                     .retryOnException(
                             failure -> SyncException.isRetryable(failure) || failure instanceof OutcomeUnknownException)
                     .build());
 
-    Versioned<Orders> place(String id) {
-        return evenIfUnknown.executeSupplier(() -> orders.update(placed -> placed.has(id) ? placed : placed.with(id)));
-    }
-
     @Test
     void idempotentUpdateIsRetriedAfterAnUnknownOutcome() {
-        place("41");
+        DistributedSync<Voters> voters = service.sync(Voters.class);
+        vote(voters, "ada");
         store.loseReplies(ErrorExamplesTest::noReply);
         evenIfUnknown.getEventPublisher().onRetry(event -> store.loseReplies(null));
 
-        assertThat(place("42").value().ids()).containsExactlyInAnyOrder("41", "42");
-        assertThat(nodes.node().sync(orders.topic()).get().ids()).hasSize(2);
+        assertThat(evenIfUnknown.executeSupplier(() -> vote(voters, "bob"))).isEqualTo(2);
+        assertThat(nodes.node().sync(Voters.class).get().users()).containsExactlyInAnyOrder("ada", "bob");
         assertThat(evenIfUnknown.getMetrics().getNumberOfSuccessfulCallsWithRetryAttempt())
                 .isEqualTo(1);
     }
@@ -164,16 +180,16 @@ class ErrorExamplesTest {
     @Service
     static class Counting {
 
-        private final DistributedSync<AppState> state;
+        private final DistributedSync<Tally> tally;
 
-        Counting(DistributedSync<AppState> state) {
-            this.state = state;
+        Counting(DistributedSync<Tally> tally) {
+            this.tally = tally;
         }
 
         @Retryable(predicate = TransientFailures.class, maxRetries = 3, delay = 200, multiplier = 2, jitter = 100)
         @ConcurrencyLimit(8)
-        Versioned<AppState> count() {
-            return state.update(current -> current.plus(1));
+        public void count() {
+            tally.update(current -> new Tally(current.count() + 1));
         }
     }
 
@@ -194,7 +210,8 @@ class ErrorExamplesTest {
                     store.refuse(ErrorExamplesTest::unreachable);
                     CompletableFuture<Void> healed = CompletableFuture.runAsync(
                             () -> store.refuse(null), CompletableFuture.delayedExecutor(400, TimeUnit.MILLISECONDS));
-                    assertThat(counting.count().value().counter()).isEqualTo(1).isEqualTo(storedCount());
+                    counting.count();
+                    assertThat(nodes.node().sync(Tally.class).get().count()).isEqualTo(1);
                     healed.join();
 
                     store.refuse(() -> new RejectedException("permission denied"));

@@ -3,10 +3,12 @@ package io.distsync.boot.docs;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.distsync.Delivery;
 import io.distsync.MapListener;
 import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
+import io.distsync.Versioned;
 import io.distsync.backend.SyncBackend;
 import io.distsync.backend.local.LocalSyncBackend;
 import io.distsync.boot.LeaderOnly;
@@ -15,6 +17,7 @@ import io.distsync.boot.SyncListener;
 import io.distsync.boot.autoconfigure.SyncAutoConfiguration;
 import io.distsync.boot.autoconfigure.SyncListenerAutoConfiguration;
 import io.distsync.boot.autoconfigure.election.SyncElectionAutoConfiguration;
+import io.distsync.boot.docs.WordFilter.Rule;
 import io.distsync.internal.backend.SimulatedConnection;
 import java.time.Duration;
 import java.util.List;
@@ -38,24 +41,33 @@ class ListenerMethodExamplesTest {
             this.shown = shown;
         }
 
+        @SyncListener(delivery = Delivery.LATEST)
+        void showRule(Versioned<Rule> change) {
+            show(change.present() ? change.value().regex() : "no rule");
+        }
+
         @SyncListener(topic = "members")
         void changed(UUID id, @Nullable Member member, @Previous @Nullable Member previous) {
             if (member == null && previous != null) {
-                shown.add(previous.name() + " has left");
+                show(previous.name() + " has left");
             }
         }
 
         @SyncListener(topic = "logouts", laterOnly = true)
         void logOut(long user, @Nullable String reason) {
             if (reason != null) {
-                shown.add("logged out " + user);
+                show("logged out " + user);
             }
         }
 
         @LeaderOnly("indexer")
         @SyncListener(topic = "members")
         void index(String id, @Nullable Member member) {
-            shown.add(member == null ? "dropped " + id : "indexed " + member.name());
+            show(member == null ? "dropped " + id : "indexed " + member.name());
+        }
+
+        private void show(String text) {
+            shown.add(text);
         }
     }
 
@@ -69,6 +81,7 @@ class ListenerMethodExamplesTest {
             String id = UUID.randomUUID().toString();
             members.put(id, new Member("Ann"));
             logouts.put("1", "before the start");
+            other.send(Rule.class, new Rule("spam"));
             members.onChange(MapListener.withPrevious((change, previous) -> {
                 if (!change.versioned().present() && previous != null) {
                     shown.add(previous.name() + " has left");
@@ -82,14 +95,17 @@ class ListenerMethodExamplesTest {
                     .withBean(SyncBackend.class, () -> new SimulatedConnection(store, Duration.ofMillis(1)))
                     .withBean(Listeners.class, () -> new Listeners(shown))
                     .run(context -> {
-                        eventually().until(() -> shown.contains("indexed Ann"));
+                        eventually().until(() -> shown.containsAll(List.of("indexed Ann", "spam")));
 
+                        other.delete(Rule.class);
                         members.remove(id);
                         logouts.put("2", "after the start");
 
                         eventually()
                                 .untilAsserted(() -> assertThat(shown)
                                         .containsExactlyInAnyOrder(
+                                                "spam",
+                                                "no rule",
                                                 "indexed Ann",
                                                 "Ann has left",
                                                 "Ann has left",

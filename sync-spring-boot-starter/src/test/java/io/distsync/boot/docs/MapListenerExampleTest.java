@@ -29,7 +29,7 @@ class MapListenerExampleTest {
     record Cart(int items) {}
 
     interface CartDisplay {
-        void show(String user, Object content);
+        void show(String text);
     }
 
     @Component
@@ -40,14 +40,18 @@ class MapListenerExampleTest {
         }
 
         @SyncListener(prefix = "eu/")
-        void changed(String user, @Nullable Cart cart, Change.Cause cause) {
-            display.show(user, cart == null ? cause : cart);
+        void changed(String key, @Nullable Cart cart, Change.Cause cause) {
+            show(key + ": " + (cart == null ? cause : cart));
+        }
+
+        private void show(String text) {
+            display.show(text);
         }
     }
 
     @Test
     void methodReceivesTheChangesOfBothNodes() {
-        List<Object> shown = new CopyOnWriteArrayList<>();
+        List<String> shown = new CopyOnWriteArrayList<>();
         try (SyncBackend store = LocalSyncBackend.create();
                 SyncBackend connection = new SimulatedConnection(store, Duration.ofMillis(1));
                 SyncService other = SyncService.using(connection)) {
@@ -55,7 +59,7 @@ class MapListenerExampleTest {
                     .withConfiguration(
                             AutoConfigurations.of(SyncAutoConfiguration.class, SyncListenerAutoConfiguration.class))
                     .withBean(SyncBackend.class, () -> new SimulatedConnection(store, Duration.ofMillis(1)))
-                    .withBean(CartDisplay.class, () -> (user, content) -> shown.add(content))
+                    .withBean(CartDisplay.class, () -> shown::add)
                     .withBean(Carts.class)
                     .run(context -> {
                         Carts carts = context.getBean(Carts.class);
@@ -65,9 +69,8 @@ class MapListenerExampleTest {
 
                         other.map(carts.carts().topic()).remove("eu/ann");
 
-                        eventually()
-                                .untilAsserted(
-                                        () -> assertThat(shown).containsExactly(new Cart(2), Change.Cause.DELETE));
+                        eventually().until(() -> shown.size() > 1);
+                        assertThat(shown).containsExactly("eu/ann: Cart[items=2]", "eu/ann: DELETE");
                     });
         }
     }
