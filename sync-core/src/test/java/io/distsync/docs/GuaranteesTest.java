@@ -58,8 +58,6 @@ class GuaranteesTest {
     }
 
     private static Stream<String> numbers(Pattern pattern, String text) {
-        return pattern.matcher(text)
-                .results()
-                .flatMap(result -> Stream.of(result.group(1).split(", ", 0)));
+        return pattern.matcher(text).results().flatMap(result -> Stream.of(result.group(1).split(", ", 0)));
     }
 }

@@ -63,7 +63,7 @@ abstract class EntryCases extends CacheTestCase {
     }
 
     @Test
-    @DisplayName("N9: a value that cannot be decoded is a counted miss, and a node without a memory level replaces it")
+    @DisplayName("N27: a value that cannot be decoded is a counted miss, and a node without a memory level replaces it")
     @Needs(SHARED_CACHE_LEVEL)
     void undecodableValueIsAMiss() {
         String name = nodes().cacheName + "2";

@@ -39,7 +39,7 @@ abstract class ValueCases extends CacheTestCase {
     }
 
     @Test
-    @DisplayName("N9: two releases of a value class both hit, and the first value stays in the store")
+    @DisplayName("N27: two releases of a value class both hit, and the first value stays in the store")
     void twoReleasesBothHit() {
         SyncCache<Object, Before> old = cacheOf(Before.class, OPTIONS);
         SyncCache<Object, After> upgraded = cacheOf(After.class, OPTIONS);
@@ -57,7 +57,7 @@ abstract class ValueCases extends CacheTestCase {
     }
 
     @Test
-    @DisplayName("N9: a load beside the value of another release is dropped if an eviction has overtaken it")
+    @DisplayName("N27: a load beside the value of another release is dropped if an eviction has overtaken it")
     void overtakenLoadBesideAnotherRelease() {
         SyncCache<Object, Before> old = cacheOf(Before.class, OPTIONS);
         SyncCache<Object, After> upgraded = cacheOf(After.class, OPTIONS);
@@ -72,7 +72,7 @@ abstract class ValueCases extends CacheTestCase {
     }
 
     @Test
-    @DisplayName("N9: a refresh beside the value of another release leaves that value in the store")
+    @DisplayName("N27: a refresh beside the value of another release leaves that value in the store")
     void refreshBesideAnotherRelease() {
         cacheOf(Before.class, OPTIONS).get(KEY, key -> new Before("tea"));
         CacheNodes.Node node = node();

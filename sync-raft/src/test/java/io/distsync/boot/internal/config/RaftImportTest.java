@@ -49,7 +49,7 @@ class RaftImportTest extends ConfigApplications {
     static class WithServer {}
 
     @Test
-    @DisplayName("G10: all Raft members restart with a mandatory import, each with the newest valid version")
+    @DisplayName("G16: all Raft members restart with a mandatory import, each with the newest valid version")
     void allMembersRestart() {
         List<App> before = startNewCluster();
         App writer = before.get(0);
@@ -146,7 +146,7 @@ class RaftImportTest extends ConfigApplications {
     }
 
     @Test
-    @DisplayName("G10: a member that has missed a change starts with the value of the cluster")
+    @DisplayName("G16: a member that has missed a change starts with the value of the cluster")
     void memberThatWasDownStartsWithTheChange() {
         List<App> members = startNewCluster();
         members.get(0).set("pool.max-connections=20");
@@ -158,7 +158,7 @@ class RaftImportTest extends ConfigApplications {
     }
 
     @Test
-    @DisplayName("G10: a member with a new disk waits for a majority")
+    @DisplayName("G16: a member with a new disk waits for a majority")
     void memberWithoutDocumentsWaitsForAMajority() {
         startNewCluster().get(0).set("pool.max-connections=20");
         stopApplications();

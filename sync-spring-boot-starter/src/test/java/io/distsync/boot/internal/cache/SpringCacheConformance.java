@@ -316,7 +316,7 @@ abstract class SpringCacheConformance extends CacheCopyConformance {
     }
 
     @Test
-    @DisplayName("N12: a constant of the class with the cached method is the same object on all nodes")
+    @DisplayName("N26: a constant of the class with the cached method is the same object on all nodes")
     void constantOfTheServiceKeepsItsIdentity() {
         assertThat(prices(0).verdict(key)).isSameAs(Prices.UNDECIDED);
         assertThat(prices(1).verdict(key)).isSameAs(Prices.UNDECIDED);
