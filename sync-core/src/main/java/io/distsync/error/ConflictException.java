@@ -9,13 +9,13 @@ public final class ConflictException extends NotAppliedException {
 
     private final transient Version current;
 
-    /** Creates an exception with the version that the last attempt conflicted with. */
+    /** Creates an exception with the newest version of the topic at the last conflict. */
     public ConflictException(String message, Version current) {
         super(message);
         this.current = current;
     }
 
-    /** Returns the version that the last attempt conflicted with. */
+    /** Returns the newest version of the topic at the last conflict. */
     public Version current() {
         return current;
     }

@@ -58,6 +58,8 @@ class GuaranteesTest {
     }
 
     private static Stream<String> numbers(Pattern pattern, String text) {
-        return pattern.matcher(text).results().flatMap(result -> Stream.of(result.group(1).split(", ", 0)));
+        return pattern.matcher(text)
+                .results()
+                .flatMap(result -> Stream.of(result.group(1).split(", ", 0)));
     }
 }

@@ -128,7 +128,7 @@ final class ChangeCalls<V> {
                     Version.ABSENT,
                     reportedGap,
                     "it has taken over a leadership or a shard",
-                    "It receives the current entries, but no removal up to that version");
+                    "It receives the current entries, but not the removals among those changes, if there were any");
         }
         call(contents, Map.of());
     }

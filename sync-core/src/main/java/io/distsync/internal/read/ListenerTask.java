@@ -162,10 +162,10 @@ abstract class ListenerTask<T> extends SerialTask implements ListenerActivity.Li
         LogEvent.LISTENER_MISSED_CHANGES
                 .on(log)
                 .log(
-                        "Topic '{}': listener {} has missed the changes after {} up to {} because {}. {}",
+                        "Topic '{}': listener {} has missed the changes{} up to version {} because {}. {}",
                         topic,
                         name,
-                        from,
+                        from.equals(Version.ABSENT) ? "" : " after version " + from,
                         to,
                         reason,
                         advice);

@@ -12,7 +12,7 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * source, but not over {@code sync.jdbc.url}.
  *
  * <p>The backend copies the settings of a HikariCP pool and opens its own connections. From any other pool, it borrows up
- * to {@code sync.jdbc.connections} plus three connections and keeps two, so the application should not use that pool.
+ * to {@code sync.jdbc.connections} plus four connections and keeps two, so the application should not use that pool.
  * Declare such a bean with {@code @Bean(defaultCandidate = false)}.
  */
 @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE, ElementType.ANNOTATION_TYPE})

@@ -130,6 +130,8 @@ public final class LatestStates<V> {
      * mode, the container of a {@code @KafkaListener} does so without a limit, unless it has an error handler or a transaction
      * manager. A failure that containers do not repeat, such as a {@link ClassCastException} or an {@link Error}, is suppressed
      * in an {@link IllegalStateException}. A state that cannot be decoded is only reported, so that it stops no other key.
+     * Until the first record reaches this method, other listeners of the same Kafka topic also repeat their failed records
+     * without a limit.
      *
      * @throws IllegalArgumentException if a record of this topic lacks a header or has an unknown format
      */

@@ -66,7 +66,12 @@ class OperatorDocumentsTest {
         List<String> missing = new ArrayList<>();
         int[] seen = new int[1];
         for (var document : Repository.files("docs", ".md")) {
-            for (String code : codeSpans(Repository.read(document))) {
+            // The steps of an upgrade also name what a release has removed.
+            String text = Repository.read(document);
+            String current = document.endsWith("upgrading-older-releases.md")
+                    ? ""
+                    : text.replaceAll("(?ms)^## Upgrading from .*?(?=^## )", "");
+            for (String code : codeSpans(current)) {
                 Matcher name = NAME.matcher(code);
                 if (!name.matches() || code.startsWith("sync.test.")) {
                     continue;

@@ -131,7 +131,7 @@ class ListenerTakeOverTest extends AbstractSyncListenerTest {
         notes.commit(commit -> commit.put("gone", "1").delete("gone").put("kept", "2"));
         node.withBean(OnLeader.class).run(context -> {
             assertNext(context, "kept null>2");
-            assertThat(output).contains(GAP);
+            assertThat(output).contains(GAP, "has missed the changes up to version ");
         });
     }
 
