@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ class SmallHeapTest {
 
     @ParameterizedTest
     @EnumSource
+    @FullBuildTest
     void nodeOnRedisKeepsItsBudgets(SmallHeapProgram.Workload workload, @TempDir Path directory) throws Exception {
         try (RedisServer server = RedisServer.start(RedisServer.Durability.NONE)) {
             assertSucceeds(workload, server.port(), directory);

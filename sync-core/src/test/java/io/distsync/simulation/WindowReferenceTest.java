@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.ScheduledService;
 import io.distsync.SyncService;
 import io.distsync.simulation.Traffic.Call;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs generated workloads with the window of requests, and without it as the reference. */
 @SlowTest
+@FullBuildTest
 class WindowReferenceTest {
 
     private static final long ROUND_TRIPS_TO_OPEN = 4;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.PostgresStore;
+import io.distsync.testsupport.tier.FullBuildTest;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the release compatibility suite of the log in PostgreSQL mode, and checks the waits in the server. */
+@FullBuildTest
 class PostgresLayoutReleaseTest extends LogReleaseConformance {
 
     private static final int BATCH = 20;

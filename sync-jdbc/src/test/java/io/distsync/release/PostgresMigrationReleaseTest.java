@@ -10,6 +10,7 @@ import io.distsync.backend.jdbc.Catalog;
 import io.distsync.backend.jdbc.ReleasedLayouts;
 import io.distsync.backend.jdbc.internal.postgres.PostgresScript;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +56,7 @@ class PostgresMigrationReleaseTest {
 
     @ParameterizedTest(name = "layout {0}")
     @ValueSource(ints = {1, 2, 3})
+    @FullBuildTest
     void publishedNodeStartsAfterTheMigration(int layout) {
         try (PostgresStore store = new PostgresStore(PostgresServer.start());
                 Processes processes = new Processes()) {
@@ -75,6 +77,7 @@ class PostgresMigrationReleaseTest {
     }
 
     @Test
+    @FullBuildTest
     void publishedNodeSharesLocksAndTurnsWithNodesThatWaitInTheServer() {
         Release release = Release.previous();
         PostgresServer server =

@@ -9,6 +9,7 @@ import io.distsync.job.JobLedger.Account;
 import io.distsync.simulation.ClusterFault;
 import io.distsync.simulation.Fault;
 import io.distsync.simulation.Simulation;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * properties {@code sync.test.seed} and {@code sync.test.jobs.seeds} set the first seed and the number of seeds.
  */
 @SlowTest
+@FullBuildTest
 class JobModelTest {
 
     private static final int FAULTS = 200;

@@ -1,8 +1,10 @@
 package io.distsync.release;
 
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.testsupport.tier.FullBuildTest;
 
 /** Runs the release compatibility suite of the log in Kafka mode. */
+@FullBuildTest
 class KafkaLogReleaseTest extends LogReleaseConformance {
 
     KafkaLogReleaseTest() {

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ServerTest
 @TestInstance(Lifecycle.PER_CLASS)
+@FullBuildTest
 class KafkaOutboxReleaseTest {
 
     private static final int COMMITS = 5;
@@ -70,7 +71,6 @@ class KafkaOutboxReleaseTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("sinceKeptCommits")
-    @FullBuildTest
     void outboxOfALaterReleaseReachesKafka(Succession releases) {
         assertUnsentCommitsReachKafka(releases.writer(), releases.reader());
         assertKeptCommitReachesKafka(releases.writer(), releases.reader());
@@ -108,7 +108,6 @@ class KafkaOutboxReleaseTest {
     }
 
     @Test
-    @FullBuildTest
     void runningNodesShareABacklog() {
         String topic = "shared";
         try (RedisServer redis = RedisServer.start(Durability.NONE);

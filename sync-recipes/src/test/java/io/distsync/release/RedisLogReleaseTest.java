@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.backend.faults.Servers;
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.version.Version;
 import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the release compatibility suite of the log in Redis mode. */
+@FullBuildTest
 class RedisLogReleaseTest extends LogReleaseConformance {
 
     RedisLogReleaseTest() {

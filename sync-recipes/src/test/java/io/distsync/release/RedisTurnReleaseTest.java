@@ -1,8 +1,10 @@
 package io.distsync.release;
 
 import io.distsync.backend.faults.Servers.Mode;
+import io.distsync.testsupport.tier.FullBuildTest;
 
 /** Runs the release compatibility suite of turns in Redis mode. */
+@FullBuildTest
 class RedisTurnReleaseTest extends TurnReleaseConformance {
 
     RedisTurnReleaseTest() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.lock.LockOptions;
 import io.distsync.lock.LockWorkload;
 import io.distsync.lock.SyncLocks;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gives a node slow replies that do not stem from its load, in virtual time. {@link WindowReferenceTest} generates more of them. */
 @SlowTest
+@FullBuildTest
 class HealthyLoadTest {
 
     private final Simulation world = new Simulation(1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that an overloaded node keeps and releases its locks. */
+@FullBuildTest
 class LocksInOverloadTest extends OverloadTestBase {
 
     private final Map<SimulatedNode, SyncLocks> locksByNode = new HashMap<>();
@@ -88,14 +89,12 @@ class LocksInOverloadTest extends OverloadTestBase {
 
     @ParameterizedTest(name = "{0} at {1} times the capacity")
     @CsvSource({"READS_AND_UPDATES, 10", "UPDATES_OF_MAP, 2", "UPDATES_OF_STATES, 10", "LARGE_PUTS, 2"})
-    @FullBuildTest
     void keepsThroughputAndLeasesAtTheOtherLoad(Work work, int factor) {
         keepsThroughputAndLeases(work, factor);
     }
 
     @ParameterizedTest(name = "at {0} times the capacity, with leases of {1} s")
     @CsvSource({"10, 15", "2, 3", "2, 2"})
-    @FullBuildTest
     void holdersOfLocksMakeProgressAtTheOtherLoad(int factor, int leaseSeconds) {
         holdersOfLocksMakeProgress(factor, leaseSeconds);
     }

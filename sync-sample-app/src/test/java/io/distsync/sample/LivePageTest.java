@@ -24,6 +24,7 @@ import org.springframework.context.SmartLifecycle;
 /** Tests the page in the locally installed browser. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT, properties = "sample.node=tester")
 @ServerTest
+@FullBuildTest
 class LivePageTest {
 
     private static final String TOKEN = "[0-9a-f]{16}-[0-9a-f]{16}";
@@ -117,7 +118,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void burstRaisesTheCounterBy500InBothTabs() {
         String other = openTab();
 
@@ -152,7 +152,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void deleteShowsTheStateAsAbsent() {
         browser.click("delete");
 
@@ -169,7 +168,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void numbersBeyondDoublePrecisionAreShownExactly() {
         browser.type("put-counter", "9223372036854775806");
         browser.click("put");
@@ -185,7 +183,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void invalidFieldIsMarked() {
         browser.type("put-counter", "a lot");
         browser.click("put");
@@ -205,7 +202,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void commonNumberFormatsAreAccepted() {
         Map<String, String> shown = new LinkedHashMap<>();
         shown.put("1,000", "1,000");
@@ -225,7 +221,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void ambiguousNumbersAreNotSent() {
         for (String typed : List.of("1,5", "1.000", "1,0000", "1,000 000", "1e3", "-", "1,", "")) {
             browser.type("put-counter", typed);
@@ -236,7 +231,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void pageReportsALostConnectionAndReconnects() {
         streams.stop();
         browser.await(driver -> !browser.text("stream").equals("live"));
@@ -253,7 +247,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void newPageListsEarlierChanges() {
         api.put(30, "before");
         String later = openTab();
@@ -279,7 +272,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void lossOfTheLockIsASentenceOfItsOwnThatGoesAway() {
         browser.answer("api/nodes", 200, """
                 {"node": "b", "status": "CURRENT", "nodes": [
@@ -292,7 +284,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void nodeCannotHoldTheLockTwice() {
         browser.click("hold");
         browser.awaitText("lock-holder", "tester holds the lock with this token:");
@@ -308,7 +299,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void fencingTakesThreeStepsAndShowsTokensAsTheExceptionDoes() {
         assertThat(browser.all("#fence-steps li")).hasSize(3);
 
@@ -327,7 +317,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void unknownOutcomeOfTheStaleWriteIsNotShownAsRejected() {
         browser.answer("?token=", 504, "{\"detail\": \"No reply.\", \"outcome\": \"unknown\"}");
 
@@ -338,7 +327,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void failedBurstReportsItsConfirmedIncrements() {
         api.put(Long.MAX_VALUE - 3, "");
 
@@ -374,7 +362,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void latenciesFitOnAPhone() {
         browser.emulatePhone(320, 844);
         browser.click("increment");
@@ -397,7 +384,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void numbersWrapOnlyBetweenDigitGroups() {
         for (int width : new int[] {320, 390, 768, 1400}) {
             browser.emulatePhone(width, 844);
@@ -414,7 +400,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void incrementBeyondDoublePrecisionIsListedAsPlusOne() {
         api.put(9_007_199_254_740_991L, "");
         api.post("/api/state/increment");
@@ -424,7 +409,6 @@ class LivePageTest {
     }
 
     @Test
-    @FullBuildTest
     void controlsHaveAccessibleNamesAndKeyboardSupport() {
         assertThat(browser.all("button, input, textarea, a, [tabindex]"))
                 .isNotEmpty()

@@ -8,6 +8,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.ChildJvm;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.wait.Waits;
 import java.io.File;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * ceiling is a little above the measured size, so that a second copy of a large map exceeds it.
  */
 @ServerTest
+@FullBuildTest
 class MemoryCeilingTest {
 
     /** The jars of an application with the Redis starter, and of {@code Waits}. Only the classes of an unpackaged core need Caffeine. */

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 /** Gives each client the errors that it treats as fatal. The node is alone, so no other node can send for it. */
 @ServerTest
 @SuppressWarnings("NullAway.Init") // Each test calls connect().
+@FullBuildTest
 class KafkaClientRecoveryTest {
 
     private static final Topic<Integer> TOPIC =
@@ -69,7 +70,6 @@ class KafkaClientRecoveryTest {
         producerRecovers(Errors.INVALID_PRODUCER_ID_MAPPING);
     }
 
-    @FullBuildTest
     @ParameterizedTest
     @EnumSource(
             names = {
@@ -101,7 +101,6 @@ class KafkaClientRecoveryTest {
         assertRecovery();
     }
 
-    @FullBuildTest
     @ParameterizedTest
     @EnumSource(names = {"CORRUPT_MESSAGE", "UNSUPPORTED_VERSION", "OFFSET_OUT_OF_RANGE", "TOPIC_AUTHORIZATION_FAILED"})
     void consumerRecovers(Errors error) {
@@ -120,7 +119,6 @@ class KafkaClientRecoveryTest {
     }
 
     /** The fault outlasts the request timeout, after which the admin client gives up its pending metadata request. */
-    @FullBuildTest
     @Test
     void allClientsRecoverFromARejectedLogin() {
         connect(Map.of("request.timeout.ms", 3_000));

@@ -9,6 +9,7 @@ import io.distsync.SyncMap;
 import io.distsync.SyncService;
 import io.distsync.Topic;
 import io.distsync.backend.Subscription;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.wait.Waits;
 import io.distsync.version.Version;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Withholds the responses of the broker, while the nodes still take it for healthy. */
 @ServerTest
+@FullBuildTest
 class KafkaPauseTest {
 
     private static final int VALUES = 3_000;

@@ -7,6 +7,7 @@ import io.distsync.backend.redis.RedisRelay.Restriction;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the surplus on a server of 40 MB that evicts the keys of another client. The commits must keep the bound without sweeps. */
 @ServerTest
+@FullBuildTest
 class RedisEvictionTest extends RedisTestCase {
 
     private static final int OTHER_KEYS = 100;

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests how long the log keeps expiries. The tests control the clock of the scripts. */
 @ServerTest
 @Timeout(300)
+@FullBuildTest
 class RedisExpiryBurstTest extends RedisTestCase {
 
     private static final Duration TTL = Duration.ofSeconds(10);
@@ -41,7 +42,6 @@ class RedisExpiryBurstTest extends RedisTestCase {
     }
 
     @Test
-    @FullBuildTest
     @DisplayName("F39: a burst of 100,000 expiries reaches a listener")
     void burstOfFullSize() {
         try (RedisFixture store = new RedisFixture(server, driver)) {

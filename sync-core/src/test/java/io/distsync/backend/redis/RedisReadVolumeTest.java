@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Counts the bytes that Redis sends to a node with many or large views. */
 @ServerTest
 @Timeout(120)
+@FullBuildTest
 class RedisReadVolumeTest extends RedisTestCase {
 
     private static final Topic<String> MAP = topic("map");
@@ -65,7 +66,6 @@ class RedisReadVolumeTest extends RedisTestCase {
     }
 
     @Test
-    @FullBuildTest
     @DisplayName("F38: views load although their sum exceeds the memory that Redis grants its clients")
     void viewsLoadWithinTheClientMemoryOfRedis() {
         Machine.assume(

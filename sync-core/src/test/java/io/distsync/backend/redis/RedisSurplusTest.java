@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a log keeps beyond its retention. */
 @ServerTest
+@FullBuildTest
 class RedisSurplusTest extends RedisTestCase {
 
     @AutoClose
@@ -83,7 +84,6 @@ class RedisSurplusTest extends RedisTestCase {
     }
 
     @Test
-    @FullBuildTest
     @DisplayName("F63: the slots of a primary share the bound")
     void slotsShareTheBound() {
         try (RedisCluster cluster = RedisCluster.start(1, Durability.NONE)) {

@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs a node on a server that accepts statements and does not finish them. */
 @ServerTest
+@FullBuildTest
 class PostgresAbandonedSessionsTest {
 
     private static final String DATABASE = "postgres";
@@ -152,14 +153,12 @@ class PostgresAbandonedSessionsTest {
     }
 
     @Test
-    @FullBuildTest
     void statementsThatWaitForATableCountBehindAPooler() throws SQLException {
         assertLockedTableIsCounted(closing(PgBouncer.start(server)).port());
     }
 
     @ParameterizedTest
     @EnumSource
-    @FullBuildTest
     void theLimitHoldsWithOtherSettings(Setup setup) throws SQLException {
         store.execute("CREATE ROLE shop IN ROLE pg_read_all_data, pg_write_all_data; CREATE USER app IN ROLE shop");
         String user = setup.poolMode == null ? "app" : "postgres";
@@ -189,7 +188,6 @@ class PostgresAbandonedSessionsTest {
     }
 
     @Test
-    @FullBuildTest
     void theSessionsOfAFormerPrimaryDoNotCount() {
         PostgresStore next = startStore();
         FaultProxy proxy = closing(FaultProxy.to(server.port()));
@@ -206,7 +204,6 @@ class PostgresAbandonedSessionsTest {
 
     /** A proxy that holds a request keeps the socket of the server open, as a network that drops packets does. */
     @Test
-    @FullBuildTest
     void idleSessionsBehindACutNetworkDoNotCount() {
         FaultProxy path = closing(FaultProxy.to(server.port()));
         FaultProxy proxy = closing(FaultProxy.to(path.port()));

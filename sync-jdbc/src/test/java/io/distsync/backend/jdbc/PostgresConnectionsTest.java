@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the connections of nodes on a server with the default limit. */
 @ServerTest
+@FullBuildTest
 class PostgresConnectionsTest {
 
     private static final Topic<String> STATE = Topic.of("state", String.class);
@@ -83,7 +84,6 @@ class PostgresConnectionsTest {
     }
 
     @Test
-    @FullBuildTest
     void thirtyNodesStartBurstAndReconnectWithoutFillingTheServer() {
         List<Node> fleet =
                 Stream.generate(() -> nodes.start(builder -> builder)).limit(30).toList();

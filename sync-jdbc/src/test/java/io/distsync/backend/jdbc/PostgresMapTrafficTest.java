@@ -17,6 +17,7 @@ import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.net.CountingProxy;
 import io.distsync.testsupport.net.Traffic;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.testsupport.wait.Waits;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 @ServerTest
+@FullBuildTest
 class PostgresMapTrafficTest extends MapTrafficCases {
 
     private static final int CALLERS = 64;

@@ -27,6 +27,7 @@ import io.distsync.semaphore.SyncSemaphore;
 import io.distsync.semaphore.SyncSemaphores;
 import io.distsync.testsupport.net.Traffic;
 import io.distsync.testsupport.postgres.PostgresServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the statements of locks and subscriptions. */
 @ServerTest
+@FullBuildTest
 class PostgresStatementsTest {
 
     private static final Topic<String> MAP = Topic.of("map", String.class);

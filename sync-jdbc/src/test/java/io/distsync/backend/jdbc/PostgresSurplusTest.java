@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what a log keeps beyond its retention after large commits. */
 @ServerTest
+@FullBuildTest
 class PostgresSurplusTest {
 
     @AutoClose
@@ -26,7 +27,6 @@ class PostgresSurplusTest {
     }
 
     @Test
-    @FullBuildTest
     @DisplayName("F63: the topics share a fixed bound")
     void topicsShareTheBound() {
         BulkWriter.assertTopicsShareTheBound(store);

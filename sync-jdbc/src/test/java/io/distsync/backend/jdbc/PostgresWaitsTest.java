@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * on a slow machine, so a test that needs one in progress repeats its scenario.
  */
 @ServerTest
+@FullBuildTest
 class PostgresWaitsTest {
 
     private static final Duration BEFORE_HEARTBEAT = Duration.ofSeconds(30);
@@ -243,7 +244,6 @@ class PostgresWaitsTest {
     }
 
     @Test
-    @FullBuildTest
     void thirtyNodesContendWithinAHundredConnections() {
         List<SyncLocks> fleet = startFleet(30);
 
@@ -254,7 +254,6 @@ class PostgresWaitsTest {
     }
 
     @ParameterizedTest
-    @FullBuildTest
     @ValueSource(strings = {"default_pool_size = 1", "pool_mode = session"})
     void noNodeWaitsInTheServerBehindAPooler(String option) {
         PgBouncer bouncer = nodes.closing(PgBouncer.start(server, option));

@@ -25,6 +25,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.postgres.PostgresServer;
 import io.distsync.testsupport.redis.RedisServer;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import jakarta.persistence.Entity;
@@ -80,6 +81,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ServerTest
 @ParameterizedClass
 @ValueSource(strings = {"redis", "jdbc"})
+@FullBuildTest
 class LocksAndJobsOnServersTest {
 
     private static final Topic<Integer> BALANCE =

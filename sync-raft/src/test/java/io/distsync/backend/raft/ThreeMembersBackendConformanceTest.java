@@ -12,12 +12,14 @@ import static io.distsync.testsupport.prerequisite.Prerequisite.UNKNOWN_LAYOUT;
 import io.distsync.backend.BackendFixture;
 import io.distsync.backend.SyncBackendConformance;
 import io.distsync.testsupport.prerequisite.Lacks;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @ServerTest
 @Lacks({SILENCE, REWIND, LOSE_STATE, LOSE_LOG, LOSE_TOPIC, FLUSH_CACHES, FOREIGN_DATA, UNKNOWN_LAYOUT})
+@FullBuildTest
 class ThreeMembersBackendConformanceTest extends SyncBackendConformance {
 
     @Order(0) // a replaced cluster must start before the suite records the running threads

@@ -16,6 +16,7 @@ import io.distsync.cache.CacheMode;
 import io.distsync.cache.SyncCaches;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that a stripe records a bounded number of clears, and that a forgotten clear stays in effect. */
 @ServerTest
+@FullBuildTest
 class RedisCacheFloorsTest {
 
     @RegisterExtension

@@ -13,6 +13,7 @@ import io.distsync.event.EventStore;
 import io.distsync.event.Expected;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the size that {@code maxBytes} limits with the memory of Redis. */
 @ServerTest
+@FullBuildTest
 class RedisEventSizeTest {
 
     private static final int COMMITS = 150;

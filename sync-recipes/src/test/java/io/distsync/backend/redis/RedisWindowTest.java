@@ -11,6 +11,7 @@ import io.distsync.lock.SyncLocks;
 import io.distsync.testsupport.redis.RedisCluster;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Repeats on a real cluster what {@code HealthyLoadTest} checks in virtual time. */
 @ServerTest
+@FullBuildTest
 class RedisWindowTest {
 
     private static final int CALLS_PER_SECOND = 60;

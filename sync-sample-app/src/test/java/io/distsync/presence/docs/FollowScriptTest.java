@@ -10,6 +10,7 @@ import io.distsync.sample.Browser;
 import io.distsync.testsupport.docs.Repository;
 import io.distsync.testsupport.net.FaultProxy;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.IOException;
 import java.net.URI;
@@ -39,6 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Tests {@code follow.js} in the locally installed browser, through a relay that injects faults. */
 @ServerTest
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullBuildTest
 class FollowScriptTest {
 
     private static final Topic<String> TOPIC = Topic.of("notes", String.class);

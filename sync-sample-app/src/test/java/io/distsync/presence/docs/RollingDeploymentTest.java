@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.distsync.sample.Browser;
 import io.distsync.testsupport.ReleasedJars;
 import io.distsync.testsupport.net.Ports;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.io.File;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The pages keep the script of that release.
  */
 @ServerTest
+@FullBuildTest
 class RollingDeploymentTest {
 
     /** Follows the map also while the tab is hidden. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.distsync.boot.SyncListener;
 import io.distsync.testsupport.ChildJvm;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** Runs an application that has only a listener in a JVM of its own. */
 @ServerTest
+@FullBuildTest
 class ListenerWorkerTest {
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
 import io.distsync.testsupport.redis.RedisServer;
 import io.distsync.testsupport.redis.RedisServer.Durability;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import io.distsync.version.Version;
 import io.lettuce.core.RedisURI;
@@ -53,6 +54,7 @@ import tools.jackson.databind.node.ObjectNode;
 @ServerTest
 @TestInstance(Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // JUnit calls start() first.
+@FullBuildTest
 class BrowserReleaseTest {
 
     /** Each {@link Source} shows at least one of these keys. The last one needs escapes. */

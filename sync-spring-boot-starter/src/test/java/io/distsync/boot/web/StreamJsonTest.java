@@ -45,6 +45,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Compares the values of streams with the plain responses of the same controller. */
 @ServerTest
 @SuppressWarnings("removal") // Applications still use Spring's support for Jackson 2.
+@FullBuildTest
 class StreamJsonTest {
 
     private static final List<String> FORMS =
@@ -117,7 +118,6 @@ class StreamJsonTest {
         return jackson;
     }
 
-    @FullBuildTest
     @ParameterizedTest
     @ValueSource(strings = {"default", "own mapper", "Jackson 2"})
     @DisplayName("F65: a value has the JSON of a plain response in WebFlux")

@@ -26,6 +26,7 @@ import io.distsync.boot.autoconfigure.shard.SyncShardsAutoConfiguration;
 import io.distsync.lock.LockNotAcquiredException;
 import io.distsync.lock.SyncLocks;
 import io.distsync.shard.ShardGroup;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -163,6 +164,7 @@ class ProxyParityTest {
 
     @ParameterizedTest(name = "{0}, {1}, by class: {2}")
     @MethodSource("ways")
+    @FullBuildTest
     void annotationsWorkWhereTransactionalWorks(Creation creation, Proxies proxies, boolean byClass) {
         runner.withPropertyValues("spring.aop.proxy-target-class=" + byClass)
                 .withInitializer(context -> {

@@ -109,6 +109,7 @@ class TransactionMatrixTest extends CachingNodes {
 
     @ParameterizedTest
     @MethodSource("methods")
+    @FullBuildTest
     void cacheHoldsOnlyCommittedValuesAndOtherwiseEqualsRedis(Operation operation, Result result) {
         checkAll(operation, result, COMMON);
     }

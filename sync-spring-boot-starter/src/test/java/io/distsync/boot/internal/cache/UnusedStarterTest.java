@@ -14,6 +14,7 @@ import org.springframework.boot.availability.ApplicationAvailabilityBean;
 
 /** Starts applications with and without the jars of the starter, and compares their beans, caches and health. */
 @ServerTest
+@FullBuildTest
 class UnusedStarterTest {
 
     private static final String APPLICATION = IsolatedClassPath.BOOT
@@ -49,14 +50,12 @@ class UnusedStarterTest {
     }
 
     @Test
-    @FullBuildTest
     void caffeineAcceptsSoftValues() throws Exception {
         assertThat(compare(APPLICATION + CAFFEINE, "--spring.profiles.active=soft"))
                 .containsEntry("provider", "CaffeineCacheManager");
     }
 
     @Test
-    @FullBuildTest
     void redisProviderStays() throws Exception {
         try (RedisServer redis = RedisServer.start(RedisServer.Durability.NONE)) {
             assertThat(compare(APPLICATION + REDIS, "--spring.data.redis.url=" + redis.uri()))
@@ -91,7 +90,6 @@ class UnusedStarterTest {
 
     /** Spring Boot's cache metrics open all declared caches while the context starts. */
     @Test
-    @FullBuildTest
     void onePropertySwitchesToNearCaches() throws Exception {
         assertThat(describe(
                         TypicalApplication.class,

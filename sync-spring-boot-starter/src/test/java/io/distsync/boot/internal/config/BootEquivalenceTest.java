@@ -11,6 +11,7 @@ import io.distsync.config.ConfigChange;
 import io.distsync.config.InvalidConfigException;
 import io.distsync.testsupport.random.RandomTrials;
 import io.distsync.testsupport.random.RandomValues;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.SlowTest;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -47,6 +48,7 @@ import org.springframework.util.ClassUtils;
 
 /** Compares {@code LiveProperties} with the bean of a context that has the same values and no import. */
 @SlowTest
+@FullBuildTest
 public class BootEquivalenceTest extends ConfigApplications {
 
     /** A type that only the application's converter can create. */

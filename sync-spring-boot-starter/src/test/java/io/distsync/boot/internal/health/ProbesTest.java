@@ -14,6 +14,7 @@ import io.distsync.boot.autoconfigure.AppState;
 import io.distsync.boot.autoconfigure.ControllableBackend;
 import io.distsync.boot.autoconfigure.WholeApplication;
 import io.distsync.testsupport.docs.Repository;
+import io.distsync.testsupport.tier.FullBuildTest;
 import io.distsync.testsupport.tier.ServerTest;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -106,6 +107,7 @@ class ProbesTest {
 
     @Test
     @DisplayName("F37: by default, only the readiness probe waits for a listener method")
+    @FullBuildTest
     void readinessWaitsForTheFirstLoad() throws Exception {
         try (ConfigurableApplicationContext context = start("slow=true")) {
             assertThat(status(context, "/actuator/health/readiness")).isEqualTo(503);
