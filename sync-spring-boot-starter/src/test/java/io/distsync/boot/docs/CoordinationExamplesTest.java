@@ -24,6 +24,7 @@ import io.distsync.registry.balance.LoadBalancer;
 import io.distsync.registry.balance.OutlierOptions;
 import io.distsync.time.TimeSource;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -117,7 +118,7 @@ class CoordinationExamplesTest {
 
     @Test
     void clientCallsTheRegisteredInstance() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/orders/42", exchange -> {
             try (exchange) {
                 exchange.sendResponseHeaders(200, 0);
