@@ -129,11 +129,11 @@ class ErrorExamplesTest {
         Votes votes = new Votes(service.sync(Tally.class));
         assertThat(votes.vote()).isEqualTo("Your vote was counted.");
 
-        store.refuse(() -> new RejectedException("permission denied"));
-        assertThat(votes.vote()).isEqualTo("Your vote was not counted.");
-        store.refuse(null);
+        // The node knows the state from the first vote, so the lost reply is that of a commit and not of a read.
         store.loseReplies(ErrorExamplesTest::noReply);
         assertThat(votes.vote()).startsWith("Your vote may have been counted.");
+        store.refuse(() -> new RejectedException("permission denied"));
+        assertThat(votes.vote()).isEqualTo("Your vote was not counted.");
 
         assertThat(nodes.node().sync(Tally.class).get().count()).isEqualTo(2);
     }
