@@ -42,8 +42,8 @@ final class EventRecipe implements Recipe {
 
     private static final int STREAMS = 20;
 
-    /** Shorter than an idle phase, and much longer than a command and its repetition. */
-    private static final Duration IDEMPOTENCY_WINDOW = Duration.ofSeconds(40);
+    /** Much longer than a command and its repetition. */
+    static final Duration IDEMPOTENCY_WINDOW = Duration.ofSeconds(40);
 
     record Counted(long number) {
 

@@ -34,8 +34,8 @@ record Plan(
     /** In a shorter run, the logs are still filling when the first half ends. */
     private static final Duration LEVELLING = Duration.ofMinutes(20);
 
-    /** Idle callback threads exit after one minute. */
-    private static final Duration ALL_IDLE = Duration.ofSeconds(65);
+    /** The expiry of the last command id wakes the readers of the event store. Idle threads exit one minute later. */
+    private static final Duration ALL_IDLE = EventRecipe.IDEMPOTENCY_WINDOW.plusSeconds(65);
 
     enum Mode {
         REDIS("Redis", RedisStore::new),
