@@ -15,8 +15,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -223,5 +226,37 @@ class RefusalMessagesTest {
                 .isThrownBy(() -> format(Route.class).encode(new Route(tour.stops())))
                 .withMessageContainingAll("'stops", "comparator", "take a Collection");
         assertThat(format(Tour.class).decode(format(Tour.class).encode(tour))).isEqualTo(tour);
+    }
+
+    /** Fails without a message, as a cast does that has failed often in optimized code. */
+    record Stop(int number) implements Comparable<Stop> {
+        @Override
+        public int compareTo(Stop other) {
+            throw new ClassCastException();
+        }
+    }
+
+    record BusLine(SortedSet<Stop> stops) {}
+
+    @Test
+    void remedyForASortedCollectionNeedsNoMessageOfTheJvm() {
+        SortedSet<Stop> stops = new TreeSet<>(Comparator.comparing(Stop::number));
+        stops.add(new Stop(1));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(BusLine.class).encode(new BusLine(stops)))
+                .withMessageContainingAll("'stops", "comparator", "take a Collection");
+    }
+
+    record Prices(SortedMap<Locale, Integer> byLocale) {}
+
+    @Test
+    void sortedMapWithoutItsComparatorNamesTheParameter() {
+        SortedMap<Locale, Integer> prices = new TreeMap<>(Comparator.comparing(Locale::toString));
+        prices.put(Locale.FRANCE, 3);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(Prices.class).encode(new Prices(prices)))
+                .withMessageContainingAll("'byLocale", "comparator", "or a Map");
     }
 }

@@ -7,7 +7,11 @@ import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -76,13 +80,20 @@ record JsonFailures(JavaType type, JsonForm<?> form) {
                     ? definition.getType().getRawClass()
                     : problem instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : null;
             message += target == null ? "" : remedy(problem, target);
-        }
-        if (failure.getCause() instanceof ClassCastException cast
-                && String.valueOf(cast.getMessage()).contains("java.lang.Comparable")) {
-            message +=
-                    "; Jackson sorts it without its comparator, so let the constructor or setter take a Collection or a Map, and copy that";
+            if (problem.getCause() instanceof ClassCastException && endsInSortedContainer(problem.getPath())) {
+                message +=
+                        "; Jackson sorts it without its comparator, so let the constructor or setter take a Collection or a Map, and copy that";
+            }
         }
         return new UndecodableStateException(message);
+    }
+
+    private static boolean endsInSortedContainer(List<Reference> path) {
+        Object last = path.isEmpty() ? null : path.get(path.size() - 1).from();
+        return last instanceof SortedSet
+                || last instanceof SortedMap
+                || last instanceof PriorityQueue
+                || last instanceof PriorityBlockingQueue;
     }
 
     private static String remedy(JacksonException problem, Class<?> target) {
