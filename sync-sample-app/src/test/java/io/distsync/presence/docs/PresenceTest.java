@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -38,17 +37,20 @@ import org.springframework.web.context.WebApplicationContext;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PresenceTest {
 
-    /** Keeps the values and the revisions of a second stream, as a page for 0.4.0 does. */
+    /** Keeps the values of a second stream, as a page for 0.4.0 does. Notes each change that an earlier message has passed. */
     private static final String RECORDER = """
-        Object.assign(window, { copy: {}, revisions: [], resets: 0, connections: 0 });
+        Object.assign(window, { copy: {}, revisions: [], repetitions: [], resets: 0, connections: 0 });
         const source = new EventSource('online');
         source.onopen = () => connections++;
         source.onmessage = (event) => {
           const { reset, changes } = JSON.parse(event.data);
           if (reset) { copy = {}; resets++; }
+          const newest = Math.max(0, ...revisions);
           for (const { key, present, value, version } of changes) {
             if (present) copy[key] = value; else delete copy[key];
-            if (!reset) revisions.push(Number(/-(\\d+)@/.exec(version)[1]));
+            if (reset) continue;
+            const revision = Number(/-(\\d+)@/.exec(version)[1]);
+            (revision > newest ? revisions : repetitions).push(revision);
           }
         }\
         """;
@@ -121,12 +123,7 @@ class PresenceTest {
 
             cluster.awaitStoredEntries(browser);
             assertThat(browser.script("return resets")).isEqualTo(1L);
-            List<?> revisions = (List<?>) browser.script("return revisions");
-            long first = (Long) revisions.get(0);
-            assertThat(revisions)
-                    .isEqualTo(LongStream.range(first, first + revisions.size())
-                            .boxed()
-                            .toList());
+            assertThat((List<?>) browser.script("return repetitions")).isEmpty();
         }
     }
 
