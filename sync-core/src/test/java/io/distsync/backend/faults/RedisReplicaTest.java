@@ -59,6 +59,7 @@ class RedisReplicaTest {
                 .heartbeat(Duration.ofSeconds(30)) // keeps heartbeats out of the test's traffic
                 .build();
         service = SyncService.builder(nothingLeftBehind.watch(backend)).build();
+        eventually().until(() -> backend.info().unreachableSince() == null);
     }
 
     @AfterEach
