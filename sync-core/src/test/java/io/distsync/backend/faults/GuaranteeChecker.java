@@ -140,12 +140,20 @@ final class GuaranteeChecker {
     }
 
     private void checkFailures() {
-        calls.forEach(call ->
-                checkFailure(call.failure(), call.elapsed(), !call.topic().equals(FaultRun.LEDGER), call));
+        long ledgerCreated = calls.stream()
+                .filter(call -> call.topic().equals(FaultRun.LEDGER) && call.isAcknowledged())
+                .mapToLong(call -> call.operation().returned())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        for (Call call : calls) {
+            boolean mayBeAbsent =
+                    !call.topic().equals(FaultRun.LEDGER) || call.operation().called() < ledgerCreated;
+            checkFailure(call.failure(), call.elapsed(), mayBeAbsent, call);
+        }
         additions.forEach(addition -> checkFailure(addition.failure(), addition.elapsed(), false, addition));
     }
 
-    private void checkFailure(@Nullable Throwable failure, Duration elapsed, boolean deletes, Object subject) {
+    private void checkFailure(@Nullable Throwable failure, Duration elapsed, boolean mayBeAbsent, Object subject) {
         if (failure == null) {
             return;
         }
@@ -157,7 +165,7 @@ final class GuaranteeChecker {
                     ? late
                     : reason != null
                             && impact.unknownReasons().contains(reason)
-                            && (reason != UnknownReason.ABSENCE || deletes);
+                            && (reason != UnknownReason.ABSENCE || mayBeAbsent);
         } else {
             explained = failure instanceof DeadlineExceededException && late;
         }
