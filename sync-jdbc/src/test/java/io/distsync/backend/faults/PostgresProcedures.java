@@ -94,9 +94,12 @@ final class PostgresProcedures {
     }
 
     void restoreAFile() {
-        shop.startAll();
+        PostgresServer server = shop.startAll();
         try {
-            BackupProcedures.backUpAndRestore(shop, () -> shop.useSchema("restored"));
+            BackupProcedures.backUpAndRestore(shop, () -> {
+                server.execute(DATABASE, "CREATE SCHEMA restored AUTHORIZATION shop");
+                shop.useSchema("restored");
+            });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
