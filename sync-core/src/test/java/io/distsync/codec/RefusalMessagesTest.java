@@ -17,10 +17,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JsonGenerator;
@@ -245,6 +247,25 @@ class RefusalMessagesTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> format(BusLine.class).encode(new BusLine(stops)))
+                .withMessageContainingAll("'stops", "comparator", "take a Collection");
+    }
+
+    record Waiting(PriorityQueue<Stop> stops) {}
+
+    record Arriving(PriorityBlockingQueue<Stop> stops) {}
+
+    @Test
+    void priorityQueueWithoutItsComparatorNamesTheParameter() {
+        PriorityQueue<Stop> stops = new PriorityQueue<>(Comparator.comparing(Stop::number));
+        stops.addAll(List.of(new Stop(1), new Stop(2)));
+        PriorityBlockingQueue<Stop> blocking = new PriorityBlockingQueue<>(2, stops.comparator());
+        blocking.addAll(stops);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(Waiting.class).encode(new Waiting(stops)))
+                .withMessageContainingAll("'stops", "comparator", "take a Collection");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> format(Arriving.class).encode(new Arriving(blocking)))
                 .withMessageContainingAll("'stops", "comparator", "take a Collection");
     }
 
