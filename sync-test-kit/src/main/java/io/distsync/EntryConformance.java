@@ -7,6 +7,7 @@ import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.backend.Scope;
 import io.distsync.backend.Selection;
@@ -98,6 +99,7 @@ abstract class EntryConformance {
     @Needs(ADMIN)
     @DisplayName("S58: expire sets another duration, keeps the latest value, and creates no entry")
     void expireSetsAnotherDuration() {
+        assumeTrue(nodes().open().backend().admin().isPresent(), "the backend does not implement StoreAdmin");
         SyncMap<Counter> map = nodes().open().map(nodes().counters());
         map.update("key", any -> ONE);
         nodes().open().map(map.topic()).put("key", TWO);

@@ -8,6 +8,7 @@ import static io.distsync.testsupport.wait.Waits.BOUND;
 import static io.distsync.testsupport.wait.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.distsync.RecipeConformance;
 import io.distsync.RecipeNodes;
@@ -557,6 +558,7 @@ public abstract class SemaphoreConformance extends RecipeConformance {
     @DisplayName("P10: an unused semaphore expires, unless a node of any release has resized it")
     void onlyAResizedSemaphoreStays() {
         Node resizer = new Node(nodes);
+        assumeTrue(resizer.service().backend().admin().isPresent(), "the backend does not implement StoreAdmin");
         resizer.semaphores.semaphore("resized", 1).resize(2);
         Node user = new Node(nodes);
         Permit kept = acquire(resizer.semaphores.semaphore("held", 2));
