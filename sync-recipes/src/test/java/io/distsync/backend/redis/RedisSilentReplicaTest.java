@@ -90,7 +90,8 @@ class RedisSilentReplicaTest {
         RedisServer primary = primary();
         primary.call("EVAL", "for i = 1, 1000 do redis.call('SET', i, '') end", "0");
         SyncService node = node(at(primary));
-        open(RedisServer.start(Durability.NONE, "replicaof 127.0.0.1 " + primary.port(), "key-load-delay 100000"));
+        RedisServer replica = open(RedisServer.start(Durability.NONE, "key-load-delay 100000"));
+        replica.call("REPLICAOF", "127.0.0.1", String.valueOf(primary.port()));
         primary.await("state=online,offset=0", "INFO", "replication");
 
         eventually().during(Duration.ofSeconds(3)).until(() -> !waits(node, primary));
